@@ -99,7 +99,8 @@ final class AnalyzeTables {
     }
 
     /// @param find resolves a relation's name
-    void run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
+    /// Returns the tables whose indexes VACUUM FULL still has to rebuild.
+    List<Relation> run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
         boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
         var tables = new ArrayList<Relation>();
@@ -140,6 +141,10 @@ final class AnalyzeTables {
         if (isWanted) {
             analyze(tables);
         }
+        return tables.stream()
+                .filter(table -> isOn(statement, "full"))
+                .filter(table -> table.indexes().stream().anyMatch(Relation.Index::isComputed))
+                .toList();
     }
 
     private void analyze(List<Relation> tables) {

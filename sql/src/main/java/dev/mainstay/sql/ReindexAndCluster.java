@@ -2,6 +2,7 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.analyze.QualifiedName;
+import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
@@ -12,29 +13,34 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlExecutor;
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.service.Phases;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Executes REINDEX and CLUSTER, which check that the objects exist and belong to the user, and
-/// take PostgreSQL's locks. The store compacts itself, so without CONCURRENTLY only the indexes
-/// that `ddl.Reindex` selects are rebuilt.
+/// Executes REINDEX and CLUSTER: finds the tables, and checks that they belong to the user. As in
+/// PostgreSQL, a statement that may concern several tables gives each a transaction of its own.
 final class ReindexAndCluster {
 
+    private final Env env;
     private final CatalogView catalog;
     private final Transaction transaction;
     private final @Nullable RolePrivileges privileges;
 
     ReindexAndCluster(Env env, Transaction transaction) {
+        this.env = env;
         this.transaction = transaction;
         this.catalog = env.catalog();
         var role = catalog.role(env.session().backend().currentRole());
@@ -63,39 +69,82 @@ final class ReindexAndCluster {
         return locked;
     }
 
-    /// Returns the permanent user tables that have indexes.
+    /// Returns the user tables that have indexes, without the temporary ones of other sessions.
     ///
     /// @param schema 0 for all schemas
     private List<Relation> indexed(int schema) {
         return catalog.relations().stream()
-                .filter(table -> Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0)
+                .filter(table -> !isBuiltIn(table))
                 .filter(table ->
-                        table.session() == 0
+                        (table.session() == 0 || catalog.searchPath().contains(table.namespace()))
                                 && !table.indexes().isEmpty()
                                 && !table.isPartitioned())
                 .filter(table -> schema == 0 || table.namespace() == schema)
                 .toList();
     }
 
-    /// Executes REINDEX in the statement's one transaction.
-    void reindex(SessionStmt.ReindexStmt statement, DdlContext ddl) {
-        var tables = tables(statement);
-        tables.forEach(table -> DdlExecutor.reindex(table, index(statement, table), ddl));
-        lock(
-                tables,
-                statement.isConcurrent()
-                        ? TableLockMode.SHARE_UPDATE_EXCLUSIVE
-                        : TableLockMode.SHARE,
-                LockWait.BLOCK);
-    }
-
-    /// Executes REINDEX CONCURRENTLY.
-    void reindex(SessionStmt.ReindexStmt statement, ConcurrentIndexes indexes) {
-        if (statement.kind() == ReindexObjectType.SYSTEM) {
+    /// @param ddl returns the inputs of the running transaction
+    void reindex(SessionStmt.ReindexStmt statement, Phases phases, Supplier<DdlContext> ddl) {
+        checkOptions("REINDEX", statement.params(), List.of("concurrently", "tablespace", "verbose"));
+        var relation = statement.relation();
+        var named =
+                relation == null
+                        ? null
+                        : check(relation, statement.kind() == ReindexObjectType.INDEX);
+        boolean isSingle = named != null && !named.isPartitioned();
+        if (!isSingle) {
+            env.session().backend().checkOutsideBlock("REINDEX " + statement.kind());
+        }
+        boolean isConcurrent = statement.isConcurrent();
+        if (isConcurrent
+                && (statement.kind() == ReindexObjectType.SYSTEM
+                        || (named != null && isBuiltIn(named)))) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, "cannot reindex system catalogs concurrently");
         }
-        tables(statement).forEach(table -> indexes.reindex(table.oid(), index(statement, table)));
+        if (isSingle && named != null && named.indexes().isEmpty() && !isBuiltIn(named)) {
+            var what = isConcurrent ? "that can be reindexed concurrently" : "to reindex";
+            env.sendNotice(
+                    Notice.notice("table \"%s\" has no indexes %s".formatted(named.name(), what)));
+        }
+        for (var table : tables(statement)) {
+            var index = index(statement, table);
+            if (isBuiltIn(table)) {
+                continue;
+            } else if (isConcurrent && transaction.store().allows(Feature.CONCURRENT_INDEXES)) {
+                new ConcurrentIndexes(phases, ddl).reindex(table.oid(), index);
+            } else if (isSingle) {
+                DdlExecutor.reindex(table.oid(), index, ddl.get());
+            } else {
+                phases.run(() -> DdlExecutor.reindex(table.oid(), index, ddl.get()));
+            }
+            for (var done : table.indexes()) {
+                if (statement.isOn("verbose") && (index == null || index.equals(done.name()))) {
+                    var message = "index \"" + done.name() + "\" was reindexed";
+                    env.sendNotice(new Notice(Notice.Severity.INFO, new SqlException(SqlState.SUCCESSFUL_COMPLETION, message)));
+                }
+            }
+        }
+    }
+
+    private static boolean isBuiltIn(Relation table) {
+        return Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) < 0;
+    }
+
+    private static void checkOptions(String command, List<DefElem> options, List<String> known) {
+        for (var option : options) {
+            if (!known.contains(option.defname())) {
+                throw new SqlException(
+                                SqlState.SYNTAX_ERROR,
+                                "unrecognized %s option \"%s\"".formatted(command, option.defname()))
+                        .at(option.location() + 1);
+            }
+            if (option.defname().equals("tablespace") && !"pg_default".equals(option.text())) {
+                throw new SqlException(
+                        SqlState.UNDEFINED_OBJECT,
+                        "tablespace \"" + option.text() + "\" does not exist");
+            }
+        }
     }
 
     /// Returns the name of the only index to rebuild, or null for all.
@@ -147,14 +196,63 @@ final class ReindexAndCluster {
         return tables;
     }
 
-    void cluster(RangeVar table, @Nullable String index) {
-        var found = check(table, false);
-        lock(List.of(found), TableLockMode.ACCESS_EXCLUSIVE, LockWait.BLOCK);
-        if (index != null && found.indexes().stream().noneMatch(i -> i.name().equals(index))) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "index \"%s\" for table \"%s\" does not exist".formatted(index, found.name()));
+    /// @param ddl returns the inputs of the running transaction
+    void cluster(SessionStmt.ClusterStmt statement, Phases phases, Supplier<DdlContext> ddl) {
+        checkOptions("CLUSTER", statement.params(), List.of("verbose"));
+        var name = statement.relation();
+        if (name == null) {
+            env.session().backend().checkOutsideBlock("CLUSTER");
+            for (var table : indexed(0)) {
+                var index = table.index(table.flags().clusteredIndex());
+                if (index != null && owns(table.owner())) {
+                    phases.run(() -> DdlExecutor.compact(table.oid(), index.name(), ddl.get()));
+                }
+            }
+            return;
         }
+        var table = check(name, false);
+        var index = clusterIndex(table, statement.indexname());
+        if (table.isPartitioned()) {
+            env.session().backend().checkOutsideBlock("CLUSTER");
+            for (var leaf : InheritanceTree.leaves(catalog, table)) {
+                var part = leaf.index(InheritanceTree.ownPart(catalog, leaf, index.oid()));
+                if (part != null && owns(leaf.owner())) {
+                    phases.run(() -> DdlExecutor.compact(leaf.oid(), part.name(), ddl.get()));
+                }
+            }
+        } else if (!isBuiltIn(table)) {
+            DdlExecutor.compact(table.oid(), index.name(), ddl.get());
+        }
+    }
+
+    /// @param name null for the index that the last CLUSTER has marked
+    private Relation.Index clusterIndex(Relation table, @Nullable String name) {
+        for (var index : table.indexes()) {
+            if (name == null ? index.oid() == table.flags().clusteredIndex() : index.name().equals(name)) {
+                var refusal =
+                        !index.isBtree() && !index.method().equals("gist")
+                                ? "index \"%s\" because access method does not support clustering"
+                                : index.predicate() != null
+                                        ? "partial index \"%s\""
+                                        : index.isValid() ? null : "invalid index \"%s\"";
+                if (refusal != null) {
+                    throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot cluster on " + refusal.formatted(index.name()));
+                }
+                return index;
+            }
+        }
+        if (name != null && catalog.tableOfIndex(table.namespace(), name) != null) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "\"%s\" is not an index for table \"%s\"".formatted(name, table.name()));
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_OBJECT,
+                name == null
+                        ? "there is no previously clustered index for table \"%s\"".formatted(table.name())
+                        : "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
     }
 
     /// Resolves a table, or the table of an index, and checks that the user owns it.
@@ -169,7 +267,8 @@ final class ReindexAndCluster {
             var table = catalog.relation(searched, name.relname());
             var ofIndex = catalog.tableOfIndex(searched, name.relname());
             var found = isIndex ? ofIndex : table;
-            if (found != null) {
+            if (found != null
+                    && (found.kind().isTable() || found.kind() == RelationKind.MATERIALIZED_VIEW)) {
                 checkOwner(found.owner(), (isIndex ? "index " : "table ") + name.relname());
                 return found;
             }

@@ -12,6 +12,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
+import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -71,14 +72,12 @@ import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of one node: it connects parser, analyzer, planner, executor and DDL. Parse trees
 /// and plans are cached by statement text for all sessions. Thread-safe.
@@ -163,6 +162,7 @@ public final class SqlEngine implements Engine {
                 new LargeObjectRows(env, new SystemCatalog(env)),
                 tables.activity(databaseOid),
                 new StoredSizes(transactions, tables, env),
+                tables.indexChecks(env),
                 changes.of(env),
                 new RowChangeTexts(env),
                 new SessionSequences(sequences, env));
@@ -381,28 +381,31 @@ public final class SqlEngine implements Engine {
     @Override
     public long executeDdl(
             StatementSource source, BoundParameters parameters, StatementContext work) {
-        if (source.statement() instanceof SessionStmt maintenance) {
-            runMaintenance(maintenance, work);
+        if (source.statement() instanceof SessionStmt.VacuumStmt analyze) {
+            var _ = vacuum(analyze, work);
             return -1;
         }
         return DdlExecutor.run(source.statement(), parameters, ddl(work));
     }
 
     @Override
-    public void executeConcurrently(
+    public void executeInPhases(
             StatementSource source, Phases phases, Supplier<StatementContext> work) {
         var first = work.get();
-        if (!transactions.store().allows(Feature.CONCURRENT_INDEXES)) {
-            executeDdl(source, first);
-            return;
-        }
-        var indexes = new ConcurrentIndexes(phases, () -> ddl(work.get()));
-        if (source.statement() instanceof SessionStmt.ReindexStmt reindex) {
-            new ReindexAndCluster(first.env(), first.transaction()).reindex(reindex, indexes);
-        } else if (source.statement() instanceof TableStmt.AlterTableStmt detach) {
-            ConcurrentDetach.run(detach, phases, () -> ddl(work.get()));
-        } else {
-            indexes.run(source.statement());
+        Supplier<DdlContext> ddl = () -> ddl(work.get());
+        var maintenance = new ReindexAndCluster(first.env(), first.transaction());
+        switch (source.statement()) {
+            case SessionStmt.ReindexStmt reindex -> maintenance.reindex(reindex, phases, ddl);
+            case SessionStmt.ClusterStmt cluster -> maintenance.cluster(cluster, phases, ddl);
+            case SessionStmt.VacuumStmt vacuum -> {
+                for (var table : vacuum(vacuum, first)) {
+                    phases.run(() -> DdlExecutor.compact(table.oid(), null, ddl.get()));
+                }
+            }
+            case Statement _ when !transactions.store().allows(Feature.CONCURRENT_INDEXES) ->
+                    executeDdl(source, first);
+            case TableStmt.AlterTableStmt detach -> ConcurrentDetach.run(detach, phases, ddl);
+            default -> new ConcurrentIndexes(phases, ddl).run(source.statement());
         }
     }
 
@@ -447,21 +450,10 @@ public final class SqlEngine implements Engine {
                 Planner.plan(query, new SessionPlanContext(work.env(), tables)), execution);
     }
 
-    /// Executes VACUUM, ANALYZE, CLUSTER, REINDEX or ALTER SYSTEM.
-    private void runMaintenance(SessionStmt statement, StatementContext work) {
-        switch (statement) {
-            case SessionStmt.VacuumStmt vacuum ->
-                    new AnalyzeTables(transactions, work, plan -> rows(plan, work))
-                            .run(vacuum, table -> relation(table.relation(), work));
-            case SessionStmt.ClusterStmt cluster when cluster.relation() != null ->
-                    new ReindexAndCluster(work.env(), work.transaction())
-                            .cluster(cluster.relation(), cluster.indexname());
-            case SessionStmt.ClusterStmt _ -> {}
-            case SessionStmt.ReindexStmt reindex ->
-                    new ReindexAndCluster(work.env(), work.transaction())
-                            .reindex(reindex, ddl(work));
-            default -> DdlExecutor.run(statement, BoundParameters.NONE, ddl(work));
-        }
+    /// Executes VACUUM or ANALYZE: see [AnalyzeTables#run].
+    private List<Relation> vacuum(SessionStmt.VacuumStmt statement, StatementContext work) {
+        return new AnalyzeTables(transactions, work, plan -> rows(plan, work))
+                .run(statement, table -> relation(table.relation(), work));
     }
 
     @Override

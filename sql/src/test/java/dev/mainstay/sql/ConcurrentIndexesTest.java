@@ -7,7 +7,6 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// the waits and errors with PostgreSQL's. `-Dbuilds=300` runs for longer.
 class ConcurrentIndexesTest {
 
-    private static final int BUILDS = Integer.getInteger("builds", 8);
+    private static final int BUILDS = Integer.getInteger("builds", 12);
 
     /// The definition of an index, and a condition that its entries answer.
     private record Definition(String create, String where) {}
@@ -35,7 +34,13 @@ class ConcurrentIndexesTest {
                             "v + u >= 0 and v < 5"),
                     new Definition(
                             "create unique index concurrently i on t ((-u)) where v > 2",
-                            "-u <= 0 and v > 2"));
+                            "-u <= 0 and v > 2"),
+                    new Definition(
+                            "create index concurrently i on t using gin ((array[v, u]))",
+                            "array[v, u] && '{1,2,3}'"),
+                    new Definition(
+                            "create unique index concurrently i on t (u, by_session(v))",
+                            "u >= 0"));
 
     private interface Client {
         String ask(String text);
@@ -74,6 +79,9 @@ class ConcurrentIndexesTest {
         admin.ask(
                 "create table t (id int primary key, v int, u int, guard int unique, check (guard ="
                         + " u))");
+        admin.ask(
+                "create extension amcheck; create function by_session(int) returns int immutable"
+                        + " language plpgsql as 'begin return $1 + pg_backend_pid(); end'");
         admin.ask("insert into t select i, i % 9, i, i from generate_series(1, 150) i");
         var isOver = new AtomicBoolean();
         var writers = new ArrayList<CompletableFuture<Void>>();
@@ -95,7 +103,39 @@ class ConcurrentIndexesTest {
                 assertThat(builder.ask("reindex index concurrently i")).isEqualTo("REINDEX\n");
                 handOver.join();
                 compare(admin, index);
+                assertThat(builder.ask("select bt_index_check('i')")).endsWith("SELECT 1\n");
                 assertThat(builder.ask("drop index concurrently i")).isEqualTo("DROP INDEX\n");
+            }
+        } finally {
+            isOver.set(true);
+            writers.forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void aDeferrableKey_holds_whileItIsRebuiltBesideWriters() {
+        var admin = connect(0);
+        admin.ask("create extension amcheck; create table t (id int primary key deferrable)");
+        var isOver = new AtomicBoolean();
+        var writers = new ArrayList<CompletableFuture<Void>>();
+        for (int i = 0; i < 2; i++) {
+            var writer = connect(i);
+            var random = new Random(i);
+            Runnable write =
+                    () -> {
+                        while (!isOver.get()) {
+                            var change = random.nextBoolean() ? "insert into t values (%d)" : "delete from t where id = %d";
+                            assertThat(writer.ask(change.formatted(random.nextInt(5))))
+                                    .doesNotContainPattern("! (?!23505.*\"t_pkey\"|40P01)");
+                        }
+                    };
+            writers.add(CompletableFuture.runAsync(write, work -> Thread.ofPlatform().start(work)));
+        }
+        try {
+            for (int i = 0; i < 5; i++) {
+                assertThat(admin.ask("reindex table concurrently t")).isEqualTo("REINDEX\n");
+                assertThat(admin.ask("select count(*) - count(distinct id), bt_index_check('t_pkey', true) from t"))
+                        .startsWith("0|");
             }
         } finally {
             isOver.set(true);
@@ -149,39 +189,15 @@ class ConcurrentIndexesTest {
         }
     }
 
-    /// Compares the rows that the index finds, and the number of its entries, with the table.
+    /// Compares the rows that the index finds, and its entries, with the table.
     private void compare(Client admin, Definition index) {
         var query = "select string_agg(t::text, ' ' order by id + 0) from t where ";
         admin.ask("begin isolation level repeatable read; set local enable_seqscan = off");
-        assertThat(admin.ask("explain " + query + index.where)).contains("using i on t");
+        assertThat(admin.ask("explain " + query + index.where)).containsPattern("using i on t|on i ");
         assertThat(admin.ask(query + index.where))
                 .isEqualTo(admin.ask(query + "coalesce(" + index.where + ", false)"));
         admin.ask("commit");
-        assertThat(admin.ask("begin; lock t in share mode")).doesNotContain("!");
-        var partial = index.create.indexOf(" where ");
-        var rows =
-                admin.ask(
-                        "select count(*) from t"
-                                + (partial < 0 ? "" : index.create.substring(partial)));
-        var storage = admin.ask("select relfilenode from pg_class where relname = 'i'");
-        int keys = keys(Integer.parseInt(storage.split("\n", 2)[0]));
-        admin.ask("commit");
-        // A partial index has a record beside each entry.
-        assertThat(keys).isEqualTo(Integer.parseInt(rows.split("\n", 2)[0]) * (partial < 0 ? 1 : 2));
-    }
-
-    private int keys(int storage) {
-        int count = 0;
-        try (var view = first.open();
-                var keys =
-                        view.records(
-                                TableLayout.prefix(storage),
-                                TableLayout.prefix(storage + 1),
-                                false)) {
-            while (keys.next()) {
-                count++;
-            }
-        }
-        return count;
+        var check = "select bt_index_check('i', %s)".formatted(!index.create.contains("by_session"));
+        assertThat(admin.ask(check)).endsWith("SELECT 1\n");
     }
 }

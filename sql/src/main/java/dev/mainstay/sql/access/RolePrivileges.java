@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -265,6 +266,17 @@ public final class RolePrivileges {
                 0,
                 AclKind.FUNCTION,
                 routine.owner());
+    }
+
+    /// Returns the target for one of the [RestrictedFunctions].
+    public static Target restrictedFunction(int oid, CatalogView catalog) {
+        return new Target(
+                BuiltInObjects.CLASS_PROCEDURE,
+                oid,
+                0,
+                AclKind.FUNCTION,
+                BuiltInObjects.SUPERUSER,
+                RestrictedFunctions.grants(oid, catalog).list());
     }
 
     public static Target schema(Namespace schema) {

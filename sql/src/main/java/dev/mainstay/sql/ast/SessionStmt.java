@@ -163,9 +163,13 @@ public sealed interface SessionStmt extends Statement {
             implements SessionStmt {
 
         public boolean isConcurrent() {
+            return isOn("concurrently");
+        }
+
+        public boolean isOn(String name) {
             return params.stream()
                     .anyMatch(option ->
-                            option.defname().equals("concurrently")
+                            option.defname().equals(name)
                                     && !List.of("off", "false", "0")
                                             .contains(String.valueOf(option.text())));
         }

@@ -89,6 +89,7 @@ public final class CatalogCodec {
                     to.uses(
                                     Feature.EXTENSION_OBJECTS,
                                     e.oid() > BuiltInObjects.STATEMENT_STATISTICS)
+                            .uses(Feature.AMCHECK, e.oid() == RestrictedFunctions.AMCHECK)
                             .number(Extension.toStored(e.oid()))
                             .text(e.name())
                             .number(e.namespace())

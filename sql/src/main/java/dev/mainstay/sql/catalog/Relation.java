@@ -285,10 +285,14 @@ public record Relation(
             return plainColumns() < parts.size();
         }
 
+        public boolean isComputed() {
+            return predicate != null || hasExpressions();
+        }
+
         /// Returns whether the index may hold entries of rows that were deleted or changed. Without
         /// records, a writer finds a row's entries by an evaluation that may give another result.
         public boolean mayHaveStaleEntries() {
-            return !hasRecords && !isPrimary && (predicate != null || hasExpressions());
+            return !hasRecords && isComputed();
         }
 
         /// Returns whether the table's rows are stored under this index's keys.

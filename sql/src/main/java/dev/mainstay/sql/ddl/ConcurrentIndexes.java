@@ -4,11 +4,14 @@ import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
+import dev.mainstay.sql.txn.Feature;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +112,12 @@ public final class ConcurrentIndexes {
             var steps = new IndexPhases(phases, context, "REINDEX CONCURRENTLY");
             if (steps.begin(ddl -> addCopy(index.oid(), name != null, ddl))) {
                 steps.build();
-                steps.run((ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
+                if (index.isDeferrable() || index.isExclusion()) {
+                    // Checks of the constraint lock keys under the index's storage number.
+                    steps.runWithoutWriters((ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
+                } else {
+                    steps.run((ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
+                }
                 steps.drop();
             }
         }
@@ -131,7 +139,9 @@ public final class ConcurrentIndexes {
                             .formatted(schema.name(), index.name()));
             return 0;
         }
-        if (index.isExclusion()) {
+        boolean knowsCopies = ddl.allows(Feature.ENTRY_RECORDS);
+        // PostgreSQL refuses every exclusion constraint. Here the upgrade of an index is exempt.
+        if (index.isExclusion() && !(knowsCopies && index.mayHaveStaleEntries())) {
             if (isNamed) {
                 throw refusal(
                         "concurrent index creation for exclusion constraints is not supported");
@@ -143,20 +153,25 @@ public final class ConcurrentIndexes {
                             .formatted(schema.name(), index.name()));
             return 0;
         }
-        // A primary key holds the rows themselves, and a deferrable key is checked by its
-        // constraint, so neither can have a copy.
-        if (table.session() != 0 || index.isPrimary() || index.isDeferrable()) {
-            if (!Reindex.needingRebuild(table, index.name(), ddl.view()).isEmpty()) {
-                ddl.context.transaction().tables().releaseSessionLocks();
-                new Reindex(ddl).run(table.oid(), index.name());
-            }
+        if (table.session() == 0) {
+            ddl.lockForSession(table);
+        }
+        if (index.holdsRows()
+                && !KeyVersions.isOutdated(index, ddl.view())
+                && new Reindex(ddl).hasRowsInPlace(table, index)) {
             return 0;
         }
-        ddl.lockForSession(table);
+        // Rows can have no copy, and an older member expects a constraint for a deferrable index.
+        if (table.session() != 0 || index.holdsRows() || (index.isDeferrable() && !knowsCopies)) {
+            ddl.context.transaction().tables().releaseSessionLocks();
+            new Reindex(ddl).run(table, List.of(index));
+            return 0;
+        }
         int copyOid = ddl.newOid();
         var copy = new IndexDraft(IndexDraft.updated(index, ddl));
         copy.name = freeName(ddl, table, index, "ccnew");
         copy.useNewStorage(copyOid, ddl);
+        copy.isPrimary = false;
         copy.isReady = false;
         copy.isValid = false;
         var draft = new RelationDraft(table);
@@ -193,6 +208,7 @@ public final class ConcurrentIndexes {
         rebuilt.isValid = true;
         var old = new IndexDraft(original);
         old.name = freeName(ddl, table, original, "ccold");
+        old.isPrimary = false;
         old.isValid = false;
         var draft = new RelationDraft(table);
         draft.indexes.set(table.indexes().indexOf(original), rebuilt.build());

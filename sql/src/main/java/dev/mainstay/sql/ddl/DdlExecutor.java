@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.HashMap;
@@ -44,18 +43,22 @@ public final class DdlExecutor {
                 });
     }
 
-    /// Rebuilds those indexes of a table whose entries may be outdated: see [Reindex].
+    /// Rebuilds the indexes of a table.
     ///
     /// @param index the name of the only index to build; null for all
-    public static void reindex(Relation table, @Nullable String index, DdlContext context) {
-        if (!Reindex.needingRebuild(table, index, context.env().catalog()).isEmpty()) {
-            run(
-                    context,
-                    ddl -> {
-                        new Reindex(ddl).run(table.oid(), index);
-                        return -1;
-                    });
-        }
+    public static void reindex(int table, @Nullable String index, DdlContext context) {
+        run(context, ddl -> {
+                    new Reindex(ddl).run(table, index);
+                    return -1;
+                });
+    }
+
+    /// Runs CLUSTER or VACUUM FULL on a table: see [Reindex#compact].
+    public static void compact(int table, @Nullable String clustered, DdlContext context) {
+        run(context, ddl -> {
+                    new Reindex(ddl).compact(table, clustered);
+                    return -1;
+                });
     }
 
     /// Runs work on the catalog, and restarts it if concurrent DDL got in between.

@@ -21,9 +21,6 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Feature;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// One running DDL statement: the catalog with its changes so far, and the name look-ups, locks and
 /// notices that all kinds of statements use.
@@ -384,12 +382,22 @@ final class DdlStatement {
     /// Throws 55006 if this transaction still reads or writes the table, or has deferred checks on
     /// it.
     void checkUnused(Relation table, String command) {
-        var transaction = context.transaction();
-        // A running query no longer needs its views, because its plan reads their tables.
+        // A running query needs no views and no partitioned tables: its plan reads stored tables.
         boolean isRead =
                 table.kind() != RelationKind.VIEW
+                        && !table.isPartitioned()
                         && !command.equals(DROP_INDEX)
                         && backend().hasCursorOn(table.oid());
+        checkUnused(table, command, isRead);
+    }
+
+    /// Like [#checkUnused], for a change that leaves the rows and indexes to a query that reads them.
+    void checkNotWritten(Relation table, String command) {
+        checkUnused(table, command, false);
+    }
+
+    private void checkUnused(Relation table, String command, boolean isRead) {
+        var transaction = context.transaction();
         boolean isActive = isRead || transaction.tables().isBeingWritten(table.oid());
         boolean isPending =
                 !command.equals(DROP_INDEX) && transaction.deferred().isPendingFor(table.oid());

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -17,9 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Rebuilds the indexes that call a function whose results may have changed. PostgreSQL leaves that
-/// to the user. Here a writer finds a row's old entry by computing its key, so a stale index would
-/// keep entries of deleted rows, and return updated rows twice.
+/// Deals with the indexes that call a function whose results may have changed. As in PostgreSQL,
+/// the rebuild is left to the user, who gets a warning. Only an index without records is rebuilt at
+/// once, because its writers find a row's old entries by calling the function.
 final class FunctionIndexes {
 
     /// Bad values, duplicate keys, and errors in the function's body.
@@ -45,8 +46,8 @@ final class FunctionIndexes {
         this.ddl = ddl;
     }
 
-    /// Rebuilds the indexes, unless the function computes the same as before. The catalog must
-    /// already hold the new definition.
+    /// Does nothing if the function computes the same as before. The catalog must already hold the
+    /// new definition.
     void rebuild(Routine before, Routine now) {
         if (computesTheSame(before, now)) {
             return;
@@ -77,6 +78,19 @@ final class FunctionIndexes {
     }
 
     private void rebuild(Relation table, Relation.Index index) {
+        if (table.isPartitioned()) {
+            return;
+        }
+        if (index.hasRecords()) {
+            ddl.queueNotice(
+                    new Notice(
+                            Notice.Severity.WARNING,
+                            new SqlException(
+                                            SqlState.WARNING,
+                                            "index \"%s\" calls the changed function".formatted(index.name()))
+                                    .withHint("If the function's results have changed, run REINDEX.")));
+            return;
+        }
         var failure = ddl.failedRebuilds.get(index.oid());
         if (failure != null) {
             invalidate(table, index, failure);

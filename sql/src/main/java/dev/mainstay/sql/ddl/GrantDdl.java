@@ -16,12 +16,15 @@ import dev.mainstay.sql.ast.RoleStmt.GrantTargetType;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
@@ -92,6 +95,7 @@ final class GrantDdl {
                         targets.add(RolePrivileges.routine(routine));
                     }
                 }
+                targets.addAll(restrictedFunctions(statement.objtype(), namespace));
                 // System relations are in no index of the catalog's objects.
                 for (var relation :
                         BuiltInObjects.isFixed(namespace)
@@ -117,6 +121,14 @@ final class GrantDdl {
         return targets;
     }
 
+    private List<Target> restrictedFunctions(ObjectType type, int namespace) {
+        return RestrictedFunctions.installed(ddl.view()).stream()
+                .filter(_ -> type == ObjectType.FUNCTION || type == ObjectType.ROUTINE)
+                .filter(oid -> ExtensionMembers.namespace(oid, 0, ddl.view()) == namespace)
+                .map(oid -> RolePrivileges.restrictedFunction(oid, ddl.view()))
+                .toList();
+    }
+
     private static boolean matchesKind(GrantStmt statement, Routine routine) {
         return switch (statement.objtype()) {
             case FUNCTION -> routine.kind() != RoutineKind.PROCEDURE;
@@ -139,11 +151,18 @@ final class GrantDdl {
             }
             case DATABASE -> RolePrivileges.database(ddl.view().requireDatabase(names.getFirst()));
             case TYPE, DOMAIN -> type(type, names);
-            case FUNCTION, PROCEDURE, ROUTINE ->
-                    RolePrivileges.routine(new RoutineNames(ddl).get(type, object));
+            case FUNCTION, PROCEDURE, ROUTINE -> routine(type, object);
             case LARGEOBJECT -> new LargeObjectDdl(ddl).target(object);
             default -> throw SqlException.unsupported("GRANT ON " + type.keywords());
         };
+    }
+
+    private Target routine(ObjectType type, ObjectWithArgs object) {
+        var names = new RoutineNames(ddl);
+        int restricted = type == ObjectType.PROCEDURE ? 0 : names.findRestricted(object);
+        return restricted == 0
+                ? RolePrivileges.routine(names.get(type, object))
+                : RolePrivileges.restrictedFunction(restricted, ddl.view());
     }
 
     private Target type(ObjectType written, List<String> names) {
@@ -319,7 +338,7 @@ final class GrantDdl {
             return schema == null ? "schema" : "schema " + schema.name();
         }
         if (target.catalog() == BuiltInObjects.CLASS_PROCEDURE) {
-            var routine = ddl.view().routine(target.object());
+            var routine = ProcedureCatalog.of(ddl.view(), target.object());
             return routine == null ? "function" : "function " + routine.name();
         }
         if (target.catalog() == BuiltInObjects.CLASS_DATABASE) {

@@ -59,7 +59,7 @@ final class IndexDraft {
     void useNewStorage(int number, DdlStatement ddl) {
         storage = number;
         hasRecords =
-                ddl.allows(Feature.ENTRY_RECORDS) && (predicate != null || build().hasExpressions());
+                ddl.allows(Feature.ENTRY_RECORDS) && build().isComputed();
     }
 
     Index build() {

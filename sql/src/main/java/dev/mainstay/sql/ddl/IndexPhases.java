@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// that are valid in its own snapshot.
 final class IndexPhases {
 
+    /// How long writers may queue behind a phase that waits to lock them out.
+    private static final long LOCK_MILLIS = 500;
+
     /// The work of one phase.
     interface Step {
         void run(DdlStatement ddl, Relation table, Relation.Index index);
@@ -92,6 +95,36 @@ final class IndexPhases {
             var _ = ddl.context.transaction().id();
             step.run(ddl, table, index);
         });
+    }
+
+    /// Runs a short phase while the table has no writers. If they do not end soon, the phase lets the
+    /// queued writers pass, and tries again.
+    void runWithoutWriters(Step step) {
+        boolean[] isDone = {false};
+        while (!isDone[0]) {
+            await(TableLockMode.AWAIT_WRITERS, "waiting for old snapshots");
+            run((ddl, table, index) -> {
+                isDone[0] = lockOutWriters(ddl, table);
+                if (isDone[0]) {
+                    step.run(ddl, table, index);
+                }
+            });
+        }
+    }
+
+    private static boolean lockOutWriters(DdlStatement ddl, Relation table) {
+        var transaction = ddl.context.transaction();
+        transaction.tables().releaseSessionLocks();
+        transaction.setLockTimeout(LOCK_MILLIS);
+        try {
+            ddl.lock(table, TableLockMode.SHARE);
+            return true;
+        } catch (SqlException e) {
+            if (e.state() != SqlState.LOCK_NOT_AVAILABLE) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     static SqlException disturbed() {

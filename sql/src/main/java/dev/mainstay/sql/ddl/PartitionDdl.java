@@ -169,7 +169,7 @@ final class PartitionDdl {
         InheritanceTree.withAllDescendants(ddl.view(), partition)
                 .forEach(one -> ddl.lock(one, TableLockMode.ACCESS_EXCLUSIVE));
         new ReferencedPartitions(ddl).checkUnreferenced(partition, TableLockMode.ACCESS_SHARE);
-        ddl.checkUnused(partition, "ALTER TABLE");
+        ddl.checkNotWritten(partition, "ALTER TABLE");
         var table = ddl.current(partition.oid());
         var draft = new RelationDraft(table);
         draft.parents.clear();

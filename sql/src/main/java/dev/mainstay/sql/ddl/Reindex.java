@@ -1,20 +1,23 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds those indexes of a table whose entries may be wrong: indexes that call a user-defined
-/// function, which may not be as immutable as it is declared, and those that [KeyVersions] finds.
-/// If a new key version changes no stored key, only the descriptor is written, and readers do not
-/// wait.
+/// Rebuilds indexes of a table under new storage numbers. Writers wait, and readers go on in their
+/// snapshots.
+///
+/// A primary key has no entries but the rows. Its rebuild computes every row's key again, and
+/// rewrites the table if a row is not stored under that key.
 final class Reindex {
 
     private final DdlStatement ddl;
@@ -23,34 +26,38 @@ final class Reindex {
         this.ddl = ddl;
     }
 
-    /// Returns the indexes that need a rebuild.
-    ///
-    /// @param name the only index to consider; null for all
-    static List<Index> needingRebuild(Relation table, @Nullable String name, CatalogView catalog) {
-        return table.indexes().stream()
-                .filter(index -> name == null || index.name().equals(name))
-                .filter(index -> isSuspect(table, index) || KeyVersions.isOutdated(index, catalog))
-                .toList();
-    }
-
-    private static boolean isSuspect(Relation table, Index index) {
-        // An index of a partitioned table has no entries, and is invalid only while a partition
-        // lacks it.
-        if (table.isPartitioned()) {
-            return false;
-        }
-        return !index.isValid()
-                || table.references().stream()
-                        .anyMatch(reference ->
-                                reference.dependent() == index.oid()
-                                        && reference.catalog() == BuiltInObjects.CLASS_PROCEDURE);
-    }
-
+    /// @param name the only index to rebuild; null for all
     void run(int oid, @Nullable String name) {
         var table = ddl.view().relation(oid);
         if (table != null) {
-            run(table, needingRebuild(table, name, ddl.view()));
+            run(table, table.indexes().stream()
+                            .filter(index -> name == null || index.name().equals(name))
+                            .toList());
         }
+    }
+
+    /// Does what CLUSTER and VACUUM FULL leave to do, since the store orders and compacts the rows
+    /// itself: rebuilds the indexes whose expressions may give other results by now.
+    ///
+    /// @param clustered the name of the index that CLUSTER marks, or null
+    void compact(int oid, @Nullable String clustered) {
+        var table = ddl.view().relation(oid);
+        if (table == null) {
+            return;
+        }
+        ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
+        ddl.checkUnused(table, clustered == null ? "VACUUM" : "CLUSTER");
+        if (clustered != null && ddl.allows(Feature.TABLE_FLAGS)) {
+            var draft = new RelationDraft(table);
+            new TableFlagDdl(ddl, draft).clusterOn(clustered);
+            if (!draft.flags.equals(table.flags())) {
+                table = draft.build();
+                ddl.put(table);
+            }
+        }
+        run(table, table.indexes().stream()
+                        .filter(index -> index.isValid() && index.isComputed())
+                        .toList());
     }
 
     /// Upgrades the keys of all indexes over an enum, so that they can hold labels with a fraction.
@@ -67,42 +74,65 @@ final class Reindex {
     }
 
     void run(Relation table, List<Index> indexes) {
-        boolean isSuspect = indexes.stream().anyMatch(index -> isSuspect(table, index));
-        ddl.lock(table, isSuspect ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE);
-        ddl.checkUnused(table, "REINDEX");
+        if (indexes.isEmpty()) {
+            return;
+        }
+        // Foreign key checks read the newest entries, and hold only ROW SHARE.
+        if (!indexes.stream().allMatch(Index::holdsRows)) {
+            ddl.lock(table, TableLockMode.EXCLUSIVE);
+        }
+        ddl.lock(table, TableLockMode.SHARE);
+        indexes.forEach(index -> checkUnused(table, index));
         // Index expressions and generated columns may call functions of the table's owner.
         ddl.backend().runRestricted(table.owner(), () -> build(table, indexes));
     }
 
+    private void checkUnused(Relation table, Index index) {
+        if (ddl.backend().hasCursorOn(index.oid())
+                || ddl.context.transaction().tables().isBeingWritten(table.oid())) {
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE,
+                    "cannot REINDEX INDEX \"%s\" because it is being used by active queries in this session"
+                            .formatted(index.name()));
+        }
+    }
+
+    /// Returns whether every row is stored under the key that a new primary index would give it.
+    boolean hasRowsInPlace(Relation table, Index primary) {
+        return primary.parts().stream().allMatch(part -> part.collator().isCurrent())
+                && ddl.rewrite()
+                        .hasRowsInPlace(
+                                ddl.rewriteContext(), table, IndexDraft.updated(primary, ddl));
+    }
+
     private void build(Relation table, List<Index> indexes) {
         var draft = new RelationDraft(table);
-        var wrong = new ArrayList<Index>();
+        var replaced = new ArrayList<Index>();
         for (var index : indexes) {
             var updated = IndexDraft.updated(index, ddl);
             if (table.isPartitioned()) {
+                // Such an index has no entries, and is invalid while a partition lacks it.
                 var pattern = new IndexDraft(updated);
                 pattern.isValid = index.isValid();
                 updated = pattern.build();
-            } else if (isSuspect(table, index)
-                    || index.parts().stream().anyMatch(part -> !part.collator().isCurrent())
-                    || !ddl.rewrite().hasSameKeys(ddl.rewriteContext(), table, index, updated)) {
-                wrong.add(index);
+            } else if (!index.holdsRows()) {
+                replaced.add(index);
                 updated = IndexDraft.renumbered(index, ddl);
+            } else if (!hasRowsInPlace(table, index)) {
+                ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
+                ddl.checkUnused(table, "REINDEX");
+                new TableRebuild(ddl).run(table, new RelationDraft(table), Map.of());
+                return;
             }
             draft.indexes.set(table.indexes().indexOf(index), updated);
         }
-        if (!wrong.isEmpty()) {
-            ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
-        }
-        if (wrong.stream().anyMatch(Index::holdsRows)) {
-            new TableRebuild(ddl).run(table, draft, Map.of());
+        if (draft.indexes.equals(table.indexes())) {
             return;
         }
         var after = draft.build();
         ddl.put(after);
-        for (var index : wrong) {
-            var renumbered = after.indexes().get(table.indexes().indexOf(index));
-            ddl.fill(after, renumbered, "REINDEX");
+        for (var index : replaced) {
+            ddl.fill(after, Objects.requireNonNull(after.index(index.oid())), "REINDEX");
             ddl.discard(table, index.storage());
         }
     }

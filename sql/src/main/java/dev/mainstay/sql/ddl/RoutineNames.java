@@ -5,6 +5,8 @@ import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -48,13 +50,7 @@ final class RoutineNames {
             throw missing(type, object, types);
         }
         if (found.size() > 1) {
-            throw new SqlException(
-                            SqlState.AMBIGUOUS_FUNCTION,
-                            "%s name \"%s\" is not unique"
-                                    .formatted(kind(type), String.join(".", object.names())))
-                    .withHint(
-                            "Specify the argument list to select the %s unambiguously."
-                                    .formatted(kind(type)));
+            throw ambiguous(type, object);
         }
         var routine = found.getFirst();
         boolean isWrong =
@@ -73,6 +69,33 @@ final class RoutineNames {
                                     kind(type)));
         }
         return routine;
+    }
+
+    private static SqlException ambiguous(ObjectType type, ObjectWithArgs object) {
+        return new SqlException(
+                        SqlState.AMBIGUOUS_FUNCTION,
+                        "%s name \"%s\" is not unique"
+                                .formatted(kind(type), String.join(".", object.names())))
+                .withHint(
+                        "Specify the argument list to select the %s unambiguously."
+                                .formatted(kind(type)));
+    }
+
+    /// Returns the oid of the one of the [RestrictedFunctions] that a name means, or 0.
+    int findRestricted(ObjectWithArgs object) {
+        var arguments = object.args();
+        var types = arguments == null ? null : types(arguments);
+        var path = ddl.routinePath(QualifiedName.of(object.names(), ddl.view()).schema());
+        var found =
+                ProcedureCatalog.named(ddl.view(), object.names().getLast()).stream()
+                        .filter(known -> RestrictedFunctions.contains(known.oid()))
+                        .filter(known -> path.contains(ExtensionMembers.namespace(known.oid(), 0, ddl.view())))
+                        .filter(known -> types == null || types.equals(known.argumentTypes()))
+                        .toList();
+        if (found.size() > 1) {
+            throw ambiguous(ObjectType.FUNCTION, object);
+        }
+        return found.isEmpty() ? 0 : found.getFirst().oid();
     }
 
     private static String kind(ObjectType type) {

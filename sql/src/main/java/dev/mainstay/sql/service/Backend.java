@@ -60,7 +60,7 @@ public interface Backend {
     /// Throws 25001 inside a transaction block or a function.
     void checkOutsideBlock(String statement);
 
-    /// Whether an open cursor, portal or FOR loop of this session reads the relation.
+    /// Whether an open cursor, portal or FOR loop of this session reads the table or index.
     boolean hasCursorOn(int relation);
 
     /// Whether the session is read-only because another node leads.

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+
 /// The services that the engine and the node provide to one session. `SqlEngine` creates them; the
 /// [Cluster], the [Publishers] and the [ScanHelpers] come from the server.
 public record EngineServices(
@@ -13,6 +14,7 @@ public record EngineServices(
         SystemTables systemTables,
         TableActivity activity,
         TableSizes sizes,
+        IndexChecks indexChecks,
         ChangeHistory changes,
         ChangeTexts changeTexts,
         Sequences sequences) {}

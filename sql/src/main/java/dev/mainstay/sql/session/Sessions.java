@@ -11,7 +11,6 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -142,9 +141,14 @@ public final class Sessions implements Backends, AutoCloseable {
     /// settings of databases and roles apply: a database's owner could otherwise choose the
     /// `search_path`, and so have the superuser run the owner's code.
     public Session openInternal(SessionClient client, Map<String, String> settings) {
+        return openInternal(currentCatalog().databases().getFirst().name(), client, settings);
+    }
+
+    private Session openInternal(
+            String database, SessionClient client, Map<String, String> settings) {
         var now = currentCatalog();
         var superuser = Objects.requireNonNull(now.role(BuiltInObjects.SUPERUSER));
-        var login = new Login(superuser.name(), true, now.databases().getFirst().name());
+        var login = new Login(superuser.name(), true, database);
         var session = open(login, client, ConnectionSlots.Kind.INTERNAL);
         settings.forEach(session.settings()::setDefault);
         return session;
@@ -153,7 +157,13 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Runs one statement in a session of [#openInternal].
     public void executeInternal(
             SessionClient client, Map<String, String> settings, String statement) {
-        try (var session = openInternal(client, settings)) {
+        executeInternal(currentCatalog().databases().getFirst().name(), client, settings, statement);
+    }
+
+    /// Like the method for the first database, in any database.
+    public void executeInternal(
+            String database, SessionClient client, Map<String, String> settings, String statement) {
+        try (var session = openInternal(database, client, settings)) {
             try {
                 session.query(statement);
                 session.sync();

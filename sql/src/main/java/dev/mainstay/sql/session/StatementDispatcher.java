@@ -14,12 +14,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.txn.ReadProof;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts compiled statements: sends planned statements and DDL to the [Engine], and each utility
 /// statement to its command class, like PostgreSQL's `ProcessUtility`.
@@ -291,9 +289,9 @@ final class StatementDispatcher {
         long rows = -1;
         var outer = context.progress.task();
         try {
-            if (isConcurrent) {
+            if (isConcurrent || mayHavePhases(statement)) {
                 try (var phases = new SessionPhases(context)) {
-                    context.engine().executeConcurrently(compiled.source(), phases, context::work);
+                    context.engine().executeInPhases(compiled.source(), phases, context::work);
                 }
             } else {
                 var parameters =
@@ -322,6 +320,12 @@ final class StatementDispatcher {
         } else {
             context.block.checkWritable(tag);
         }
+    }
+
+    private static boolean mayHavePhases(Statement statement) {
+        return statement instanceof SessionStmt.ReindexStmt
+                || statement instanceof SessionStmt.ClusterStmt
+                || (statement instanceof SessionStmt.VacuumStmt vacuum && vacuum.isVacuumcmd());
     }
 
     private static boolean isConcurrent(Statement statement) {

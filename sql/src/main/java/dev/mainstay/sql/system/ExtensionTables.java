@@ -2,8 +2,10 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.type.PgArray;
@@ -55,25 +57,29 @@ final class ExtensionTables {
     static void initialPrivileges(SystemScan request) {
         for (var object : BuiltInObjects.privileges()) {
             var texts = Privileges.texts(object, request.catalog());
-            initialPrivileges(request, object.object(), object.catalog(), AclItems.array(texts));
+            initialPrivileges(request, object.object(), object.catalog(), 'i', AclItems.array(texts));
+        }
+        for (int function : RestrictedFunctions.installed(request.catalog())) {
+            var texts = Privileges.texts(RestrictedFunctions.initialGrants(function), request.catalog());
+            initialPrivileges(request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', AclItems.array(texts));
         }
         for (var relation : request.catalog().relations()) {
             if (Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0) {
                 initialPrivileges(
-                        request, relation.oid(), BuiltInObjects.CLASS_RELATION, AclItems.system());
+                        request, relation.oid(), BuiltInObjects.CLASS_RELATION, 'i', AclItems.system());
             }
         }
     }
 
     private static void initialPrivileges(
-            SystemScan request, int object, int catalog, @Nullable PgArray list) {
+            SystemScan request, int object, int catalog, char origin, @Nullable PgArray list) {
         if (request.wants(1, object)) {
             request.add(
                     new SystemRowBuilder(5)
                             .oid(object)
                             .oid(catalog)
                             .int4(0)
-                            .letter('i')
+                            .letter(origin)
                             .value(list));
         }
     }
@@ -135,8 +141,22 @@ final class ExtensionTables {
 
         @Override
         public void read(SystemScan request) {
-            builtIn.read(request);
+            builtIn.read(
+                    new SystemScan(
+                            request.pins(),
+                            request.env(),
+                            row -> request.rows().accept(withAcl(row, request.catalog()))));
             RoutineRows.read(request);
+        }
+
+        private static @Nullable Object[] withAcl(@Nullable Object[] row, CatalogView catalog) {
+            if (!(row[0] instanceof Long oid) || !RestrictedFunctions.contains(oid.intValue())) {
+                return row;
+            }
+            var grants = RestrictedFunctions.grants(oid.intValue(), catalog);
+            @Nullable Object[] changed = row.clone();
+            changed[row.length - 1] = AclItems.array(Privileges.texts(grants, catalog));
+            return changed;
         }
     }
 }

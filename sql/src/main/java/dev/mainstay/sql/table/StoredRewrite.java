@@ -13,6 +13,7 @@ import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
@@ -193,30 +194,15 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public boolean hasSameKeys(
-            Context context, Relation table, Relation.Index index, Relation.Index other) {
+    public boolean hasRowsInPlace(Context context, Relation table, Relation.Index primary) {
         try (var execution = execution(context)) {
             var rules = context.env().engine().tableRules().of(table);
-            var entries =
-                    new IndexEntryBuilder(
-                            new IndexKeys(index, index.storage(), execution::type),
-                            rules,
-                            execution);
-            var otherKeys = new IndexKeys(other, index.storage(), execution::type);
+            var keys = new IndexKeys(primary, table.storage(), execution::type);
+            var entries = new IndexEntryBuilder(keys, rules, execution);
+            var sink = new KeyBuilder();
             boolean[] isSame = {true};
-            forEach(
-                    table,
-                    execution,
-                    (key, row) -> {
-                        if (isSame[0] && entries.covers(row)) {
-                            @Nullable Object[] values = entries.values(row);
-                            isSame[0] =
-                                    index.isBtree()
-                                            && Arrays.equals(
-                                                    entries.keys().entry(values, key).key(),
-                                                    otherKeys.entry(values, key).key());
-                        }
-                    });
+            forEach(table, false, entries::reads, execution, (rows, row) ->
+                    isSame[0] &= Arrays.equals(rows.key(), entries.uniqueKey(sink, entries.values(row))));
             return isSame[0];
         }
     }

@@ -10,13 +10,16 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
+import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.EtcdRows;
+import dev.mainstay.sql.service.IndexChecks;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.CommittedCursor;
@@ -152,6 +155,17 @@ public final class StoredTables implements TableAccess {
     /// Returns the cache of the catalogs that FOR SYSTEM_TIME AS OF has needed.
     public CatalogHistory pastCatalogs() {
         return pastCatalogs;
+    }
+
+    public IndexChecks indexChecks(Env env) {
+        return (table, index, isComplete) -> {
+            var transaction = env.session().current().transaction();
+            var memory = StatementMemory.of(String.valueOf(env.setting("work_mem")));
+            try (var execution =
+                    new Execution(env, transaction, this, new @Nullable Object[0], memory)) {
+                new IndexCheck(beginScan(table, index, execution), index, execution).run(isComplete);
+            }
+        };
     }
 
     private ScanSource beginScan(

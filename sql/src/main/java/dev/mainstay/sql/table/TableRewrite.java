@@ -25,9 +25,9 @@ public interface TableRewrite {
     /// table's writers go on.
     void fill(Context context, Relation table, Relation.Index index);
 
-    /// Returns whether every row has the same key in an index and in another version of that index.
-    boolean hasSameKeys(
-            Context context, Relation table, Relation.Index index, Relation.Index other);
+    /// Returns whether every row is stored under the key that it has in a version of the table's
+    /// primary index.
+    boolean hasRowsInPlace(Context context, Relation table, Relation.Index primary);
 
     /// Validates all rows against a CHECK constraint (23514) or a foreign key (23503).
     void check(Context context, Relation table, Relation.Constraint constraint);

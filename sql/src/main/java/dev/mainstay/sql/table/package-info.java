@@ -24,6 +24,7 @@
 /// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads: [StorageRows].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
+/// - For `amcheck`: [IndexCheck].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].
 /// - For materialized views: [RowDifferences].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].

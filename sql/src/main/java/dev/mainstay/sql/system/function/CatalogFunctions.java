@@ -11,6 +11,7 @@ public final class CatalogFunctions {
         AclFunctions.register(builtins);
         ColumnTypeFunctions.register(builtins);
         IndexMethodFunctions.register(builtins);
+        AmcheckFunctions.register(builtins);
         DefinitionFunctions.register(builtins);
         CollationFunctions.register(builtins);
         CommentFunctions.register(builtins);

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
-
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
@@ -9,6 +8,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -159,6 +159,9 @@ final class PrivilegeFunctions {
 
     private static Target routine(CallSite call, @Nullable Object function) {
         var target = builtIn(call, function, Oids.REGPROCEDURE, AclKind.FUNCTION);
+        if (RestrictedFunctions.contains(target.object())) {
+            return RolePrivileges.restrictedFunction(target.object(), call.env().catalog());
+        }
         var routine = call.env().catalog().routine(target.object());
         return routine == null ? target : RolePrivileges.routine(routine);
     }

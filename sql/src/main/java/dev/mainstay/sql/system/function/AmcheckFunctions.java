@@ -1,0 +1,98 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The functions of the extension `amcheck`. Unlike PostgreSQL's they accept an index of any method,
+/// and a partitioned index. The store has no tree whose parents could be checked, so
+/// `bt_index_parent_check` differs only in its lock.
+final class AmcheckFunctions {
+
+    private AmcheckFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.many("bt_index_check", (call, a) -> check(call, "bt_index_check", a, false))
+                .many("bt_index_parent_check", (call, a) -> check(call, "bt_index_parent_check", a, true));
+    }
+
+    private static Object check(
+            CallSite call, String name, @Nullable Object[] arguments, boolean locksWriters) {
+        checkPrivilege(call, name, arguments.length);
+        var catalog = call.env().catalog();
+        int oid = ((Long) Objects.requireNonNull(arguments[0])).intValue();
+        var table = catalog.tableOfIndex(oid);
+        if (table == null) {
+            var relation = catalog.relation(oid);
+            throw relation == null
+                    ? new SqlException(
+                            SqlState.INTERNAL_ERROR,
+                            "could not open relation with OID " + Integer.toUnsignedString(oid))
+                    : new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not an index");
+        }
+        boolean isComplete = arguments.length > 1 && Objects.equals(arguments[1], true);
+        for (var leaf : InheritanceTree.leaves(catalog, table)) {
+            var index =
+                    leaf.index(table.isPartitioned() ? InheritanceTree.ownPart(catalog, leaf, oid) : oid);
+            // The system catalogs are computed, and have no entries.
+            if (index != null
+                    && leaf.isPopulated()
+                    && Integer.compareUnsigned(leaf.oid(), CatalogKeys.FIRST_OID) >= 0) {
+                check(call.env(), leaf, index, isComplete, locksWriters);
+            }
+        }
+        return "";
+    }
+
+    private static void check(
+            Env env, Relation table, Relation.Index index, boolean isComplete, boolean locksWriters) {
+        if (!index.isValid()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot check index \"" + index.name() + "\"")
+                    .withDetail("Index is not valid.");
+        }
+        var backend = env.session().backend();
+        var transaction = env.session().current().transaction();
+        int mark = transaction.mark();
+        if (locksWriters && !backend.isStandby()) {
+            transaction.tables().lock(table.oid(), TableLockMode.SHARE, LockWait.BLOCK);
+        }
+        // Index expressions may call functions of the table's owner.
+        backend.runRestricted(
+                table.owner(), () -> env.engine().indexChecks().check(table, index, isComplete));
+        // As in PostgreSQL, a query that checks many indexes keeps none of their locks.
+        transaction.rollbackTo(mark);
+        transaction.release(mark);
+    }
+
+    private static void checkPrivilege(CallSite call, String name, int arguments) {
+        var catalog = call.env().catalog();
+        var role = catalog.role(call.env().session().backend().currentRole());
+        int oid =
+                BuiltInProcedures.named(name).stream()
+                        .filter(function -> function.argumentTypes().size() == arguments)
+                        .findFirst()
+                        .orElseThrow()
+                        .oid();
+        if (role == null
+                || !new RolePrivileges(catalog, role)
+                        .has(RolePrivileges.restrictedFunction(oid, catalog), AclPrivilege.EXECUTE, false)) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + name);
+        }
+    }
+}

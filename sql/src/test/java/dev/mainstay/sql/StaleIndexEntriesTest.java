@@ -1,0 +1,199 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Expression and partial indexes of format 3, which have no records and may hold stale entries.
+class StaleIndexEntriesTest {
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final TransactionManager transactions = replica.newDatabase();
+    private final Sessions sessions =
+            new Sessions(
+                    transactions,
+                    new CatalogStore(),
+                    new SqlEngine(transactions, new OneNodeCluster()),
+                    0,
+                    10);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions, new TextClient());
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text);
+    }
+
+    private void run(String text) {
+        assertThat(ask(text)).doesNotContain("!");
+    }
+
+    /// Returns the values of a query's only column, separated by blanks.
+    private String values(String query) {
+        return ask(query).replaceFirst("SELECT \\d+\n$", "").replace('\n', ' ').strip();
+    }
+
+    private List<String> upgrade() {
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        var report = new ArrayList<String>();
+        assertThat(upgrade.isNeeded()).isTrue();
+        upgrade.run(report::add);
+        assertThat(upgrade.isNeeded()).isFalse();
+        return report;
+    }
+
+    /// Row 1 is deleted, row 2 has another tenant and row 3 another time, and their entries stay.
+    @BeforeEach
+    void leaveStaleEntries() {
+        replica.setFormat(3);
+        run(
+                """
+                create function day_of(timestamptz) returns date immutable language plpgsql
+                    as 'begin return $1::date; end';
+                create table tenant (id int primary key); insert into tenant select generate_series(1, 9);
+                create table t (id int primary key, tenant int references tenant on delete cascade,
+                    at timestamptz);
+                create unique index by_day on t (tenant, day_of(at));
+                create index first_day on t (tenant) where day_of(at) = '2024-01-01';
+                set timezone = 'UTC'; set enable_seqscan = off;
+                insert into t select g, g, '2024-01-01 23:30Z' from generate_series(1, 5) g
+                """);
+        run(
+                """
+                set timezone = 'Europe/Berlin'; delete from t where id = 1;
+                update t set tenant = 9 where id = 2;
+                update t set at = '2024-03-01 12:00Z' where id = 3; set timezone = 'UTC'
+                """);
+    }
+
+    @Test
+    void scans_returnEachMatchingRowOnce() {
+        assertThat(ask("explain select id from t where tenant = 1")).contains("by_day");
+        assertThat(values("select id from t where tenant in (1, 2)")).isEmpty();
+        assertThat(values("select id from t where tenant > 0 order by tenant")).isEqualTo("3 4 5 2");
+        assertThat(values("select min(tenant) from t")).isEqualTo("3");
+        assertThat(values("select id from t where tenant = 3 and day_of(at) = '2024-01-01'")).isEmpty();
+        assertThat(values("select tenant from t where day_of(at) = '2024-01-01' and tenant < 9 order by 1"))
+                .isEqualTo("4 5");
+        assertThat(values("select id from t where tenant > 0 order by tenant, day_of(at) desc limit 2"))
+                .isEqualTo("3 4");
+        assertThat(ask("delete from t where tenant = 2")).isEqualTo("DELETE 0\n");
+        run("set timezone = 'Asia/Tokyo'");
+        assertThat(values("select id from t where tenant = 4")).isEqualTo("4");
+    }
+
+    @Test
+    void aPolicy_hidesTheRowOfAStaleEntry() {
+        run(
+                """
+                create role reader; grant select on t to reader; alter table t enable row level security;
+                create policy own on t using (tenant = 2); set role reader
+                """);
+        assertThat(values("select at from t")).isEmpty();
+    }
+
+    @Test
+    void aStaleEntry_isNoDuplicate() {
+        run("insert into t values (11, 1, '2024-01-01 10:00Z'), (13, 3, '2024-01-01 10:00Z')");
+        run("insert into t values (12, 2, '2024-01-01 10:00Z') on conflict (tenant, day_of(at)) do update set id = 99");
+        assertThat(ask("insert into t values (14, 4, '2024-01-01 10:00Z')")).startsWith("! 23505");
+        run("set timezone = 'Europe/Berlin'");
+        assertThat(ask("insert into t values (14, 4, '2024-01-01 10:00Z')")).startsWith("! 23505");
+        assertThat(values("select id from t where tenant > 0 order by id")).isEqualTo("2 3 4 5 11 12 13");
+    }
+
+    @Test
+    void aDelete_leavesTheEntryOfAnotherRow() {
+        run("insert into t values (14, 4, '2024-01-02 10:00Z')");
+        run("set timezone = 'Europe/Berlin'; delete from t where id = 4");
+        assertThat(values("select id from t where tenant = 4")).isEqualTo("14");
+    }
+
+    @Test
+    void aCascade_deletesOnlyChildren() {
+        run("delete from tenant where id in (1, 2, 3)");
+        assertThat(values("select id from t order by id")).isEqualTo("2 4 5");
+    }
+
+    @Test
+    void amcheck_findsTheEntries_andTheUpgradeRemovesThem_inEveryDatabase() {
+        assertThat(ask("create extension amcheck")).startsWith("! 55000");
+        run("create database copy template postgres");
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        run("create extension amcheck");
+        assertThat(ask("select bt_index_check('by_day')")).startsWith("! XX002");
+        assertThat(ask("select bt_index_check('first_day')")).startsWith("! XX002");
+
+        assertThat(upgrade()).hasSize(4).allMatch(line -> line.contains("is rebuilt"));
+
+        run("select bt_index_check(indexrelid, true) from pg_index where indrelid = 't'::regclass");
+        run("set timezone = 'Europe/Berlin'; delete from t where id = 4; select bt_index_check('by_day')");
+        assertThat(ask("explain select tenant from t where tenant = 5")).contains("Index Only Scan");
+    }
+
+    @Test
+    void anExclusionConstraint_isRebuiltToo() {
+        run(
+                """
+                create table stay (a int, b int, exclude using gist (int4range(a, b) with &&));
+                insert into stay values (1, 5)
+                """);
+        assertThat(upgrade()).hasSize(3).allMatch(line -> line.contains("is rebuilt"));
+        assertThat(ask("insert into stay values (4, 6)")).startsWith("! 23P01");
+        assertThat(ask("reindex index concurrently stay_int4range_excl")).startsWith("! 0A000");
+    }
+
+    @Test
+    void anIndexThatCannotBeBuilt_staysInUse_andItsRowsCanBeDeleted() {
+        run(
+                """
+                create table divisor as select 1 as n;
+                create function part(int) returns int immutable language plpgsql
+                    as 'begin return $1 / (select n from public.divisor); end';
+                create index parts on t (tenant, part(id)); update divisor set n = 0
+                """);
+        assertThat(upgrade()).anyMatch(line -> line.startsWith("index public.parts may lack rows"));
+        assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
+        assertThat(ask("delete from t where id = 4")).isEqualTo("DELETE 1\n");
+        assertThat(values("select id from t where tenant in (4, 5)")).isEqualTo("5");
+    }
+
+    @Test
+    void theCopyOfAnInterruptedRebuild_isDropped() {
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        try (var writer = sessions.open(new Login("postgres", true, "postgres"), client)) {
+            client.ask(writer, "begin; delete from t where id = 5");
+            run("set lock_timeout = 1");
+            assertThat(ask("reindex index concurrently by_day")).startsWith("! 55P03");
+        }
+        assertThat(upgrade().getFirst()).startsWith("index public.by_day_ccnew was left");
+        assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
+    }
+
+    @Test
+    void aReplacedFunction_rebuildsItsIndexes_orInvalidatesThem() {
+        var replace = "create or replace function day_of(timestamptz) returns date immutable language sql as ";
+        run(replace + "'select $1::date + 1'");
+        assertThat(values("select id from t where tenant = 4 and day_of(at) = '2024-01-02'")).isEqualTo("4");
+        run(replace + "'select $1::date + 1 / 0'");
+        assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("2");
+    }
+}
