@@ -33,6 +33,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
+
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -98,8 +99,8 @@ final class AnalyzeTables {
         tables.retainAll(locked);
     }
 
-    /// @param find resolves a relation's name
-    /// Returns the tables whose indexes VACUUM FULL still has to rebuild.
+    /// @param find resolves a relation's name Returns the tables whose indexes VACUUM FULL still
+    ///   has to rebuild.
     List<Relation> run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
         boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";

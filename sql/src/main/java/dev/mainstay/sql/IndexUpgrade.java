@@ -13,6 +13,7 @@ import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,8 @@ import java.util.stream.Stream;
 public final class IndexUpgrade {
 
     /// The classes of errors that a retry may not meet again.
-    private static final Set<String> TRANSIENT = Set.of("08", "25", "3D", "40", "53", "55", "57", "72");
+    private static final Set<String> TRANSIENT =
+            Set.of("08", "25", "3D", "40", "53", "55", "57", "72");
 
     /// The name of the copy that REINDEX CONCURRENTLY builds, before and after the swap.
     private static final Pattern COPY = Pattern.compile("_cc(new|old)\\d*$");
@@ -85,7 +87,8 @@ public final class IndexUpgrade {
                     found.addAll(0, leftCopies(table));
                     table.indexes().stream()
                             .filter(index -> index.isValid() && index.mayHaveStaleEntries())
-                            .filter(index -> !failed.contains(index.storage()) && !found.contains(index))
+                            .filter(index ->
+                                    !failed.contains(index.storage()) && !found.contains(index))
                             .forEach(found::add);
                 }
             }
@@ -103,12 +106,13 @@ public final class IndexUpgrade {
                                         index.isValid()
                                                 && index.hasRecords() != copy.hasRecords()
                                                 && index.parts().equals(copy.parts())
-                                                && Objects.equals(index.predicate(), copy.predicate())))
+                                                && Objects.equals(
+                                                        index.predicate(), copy.predicate())))
                 .toList();
     }
 
-    /// Tries each index once, and reports one sentence about each that it has dealt with. Throws the
-    /// last error that has left an index for a later try.
+    /// Tries each index once, and reports one sentence about each that it has dealt with. Throws
+    /// the last error that has left an index for a later try.
     public void run(Consumer<String> report) {
         SqlException failure = null;
         for (var catalog : catalogs().toList()) {
@@ -117,7 +121,10 @@ public final class IndexUpgrade {
                 var subject =
                         catalog.databaseOid() == BuiltInObjects.FIRST_DATABASE
                                 ? "index " + name
-                                : "index " + name + " of database " + catalog.currentDatabase().name();
+                                : "index "
+                                        + name
+                                        + " of database "
+                                        + catalog.currentDatabase().name();
                 try {
                     report.accept(subject + upgrade(catalog, index));
                 } catch (SqlException e) {

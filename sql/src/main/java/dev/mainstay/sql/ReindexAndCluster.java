@@ -22,13 +22,15 @@ import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Executes REINDEX and CLUSTER: finds the tables, and checks that they belong to the user. As in
 /// PostgreSQL, a statement that may concern several tables gives each a transaction of its own.
@@ -85,7 +87,8 @@ final class ReindexAndCluster {
 
     /// @param ddl returns the inputs of the running transaction
     void reindex(SessionStmt.ReindexStmt statement, Phases phases, Supplier<DdlContext> ddl) {
-        checkOptions("REINDEX", statement.params(), List.of("concurrently", "tablespace", "verbose"));
+        checkOptions(
+                "REINDEX", statement.params(), List.of("concurrently", "tablespace", "verbose"));
         var relation = statement.relation();
         var named =
                 relation == null
@@ -121,7 +124,10 @@ final class ReindexAndCluster {
             for (var done : table.indexes()) {
                 if (statement.isOn("verbose") && (index == null || index.equals(done.name()))) {
                     var message = "index \"" + done.name() + "\" was reindexed";
-                    env.sendNotice(new Notice(Notice.Severity.INFO, new SqlException(SqlState.SUCCESSFUL_COMPLETION, message)));
+                    env.sendNotice(
+                            new Notice(
+                                    Notice.Severity.INFO,
+                                    new SqlException(SqlState.SUCCESSFUL_COMPLETION, message)));
                 }
             }
         }
@@ -136,7 +142,8 @@ final class ReindexAndCluster {
             if (!known.contains(option.defname())) {
                 throw new SqlException(
                                 SqlState.SYNTAX_ERROR,
-                                "unrecognized %s option \"%s\"".formatted(command, option.defname()))
+                                "unrecognized %s option \"%s\""
+                                        .formatted(command, option.defname()))
                         .at(option.location() + 1);
             }
             if (option.defname().equals("tablespace") && !"pg_default".equals(option.text())) {
@@ -228,7 +235,9 @@ final class ReindexAndCluster {
     /// @param name null for the index that the last CLUSTER has marked
     private Relation.Index clusterIndex(Relation table, @Nullable String name) {
         for (var index : table.indexes()) {
-            if (name == null ? index.oid() == table.flags().clusteredIndex() : index.name().equals(name)) {
+            if (name == null
+                    ? index.oid() == table.flags().clusteredIndex()
+                    : index.name().equals(name)) {
                 var refusal =
                         !index.isBtree() && !index.method().equals("gist")
                                 ? "index \"%s\" because access method does not support clustering"
@@ -251,8 +260,10 @@ final class ReindexAndCluster {
         throw new SqlException(
                 SqlState.UNDEFINED_OBJECT,
                 name == null
-                        ? "there is no previously clustered index for table \"%s\"".formatted(table.name())
-                        : "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
+                        ? "there is no previously clustered index for table \"%s\""
+                                .formatted(table.name())
+                        : "index \"%s\" for table \"%s\" does not exist"
+                                .formatted(name, table.name()));
     }
 
     /// Resolves a table, or the table of an index, and checks that the user owns it.

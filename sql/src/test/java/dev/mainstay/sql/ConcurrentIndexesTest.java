@@ -8,13 +8,15 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /// Concurrent index builds beside writers on two nodes. `isolation/concurrent-indexes.txt` compares
 /// the waits and errors with PostgreSQL's. `-Dbuilds=300` runs for longer.
@@ -124,7 +126,10 @@ class ConcurrentIndexesTest {
             Runnable write =
                     () -> {
                         while (!isOver.get()) {
-                            var change = random.nextBoolean() ? "insert into t values (%d)" : "delete from t where id = %d";
+                            var change =
+                                    random.nextBoolean()
+                                            ? "insert into t values (%d)"
+                                            : "delete from t where id = %d";
                             assertThat(writer.ask(change.formatted(random.nextInt(5))))
                                     .doesNotContainPattern("! (?!23505.*\"t_pkey\"|40P01)");
                         }
@@ -134,7 +139,10 @@ class ConcurrentIndexesTest {
         try {
             for (int i = 0; i < 5; i++) {
                 assertThat(admin.ask("reindex table concurrently t")).isEqualTo("REINDEX\n");
-                assertThat(admin.ask("select count(*) - count(distinct id), bt_index_check('t_pkey', true) from t"))
+                assertThat(
+                                admin.ask(
+                                        "select count(*) - count(distinct id),"
+                                                + " bt_index_check('t_pkey', true) from t"))
                         .startsWith("0|");
             }
         } finally {
@@ -193,11 +201,13 @@ class ConcurrentIndexesTest {
     private void compare(Client admin, Definition index) {
         var query = "select string_agg(t::text, ' ' order by id + 0) from t where ";
         admin.ask("begin isolation level repeatable read; set local enable_seqscan = off");
-        assertThat(admin.ask("explain " + query + index.where)).containsPattern("using i on t|on i ");
+        assertThat(admin.ask("explain " + query + index.where))
+                .containsPattern("using i on t|on i ");
         assertThat(admin.ask(query + index.where))
                 .isEqualTo(admin.ask(query + "coalesce(" + index.where + ", false)"));
         admin.ask("commit");
-        var check = "select bt_index_check('i', %s)".formatted(!index.create.contains("by_session"));
+        var check =
+                "select bt_index_check('i', %s)".formatted(!index.create.contains("by_session"));
         assertThat(admin.ask(check)).endsWith("SELECT 1\n");
     }
 }

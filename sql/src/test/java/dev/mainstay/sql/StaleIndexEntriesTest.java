@@ -10,11 +10,13 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /// Expression and partial indexes of format 3, which have no records and may hold stale entries.
 class StaleIndexEntriesTest {
@@ -88,12 +90,20 @@ class StaleIndexEntriesTest {
     void scans_returnEachMatchingRowOnce() {
         assertThat(ask("explain select id from t where tenant = 1")).contains("by_day");
         assertThat(values("select id from t where tenant in (1, 2)")).isEmpty();
-        assertThat(values("select id from t where tenant > 0 order by tenant")).isEqualTo("3 4 5 2");
+        assertThat(values("select id from t where tenant > 0 order by tenant"))
+                .isEqualTo("3 4 5 2");
         assertThat(values("select min(tenant) from t")).isEqualTo("3");
-        assertThat(values("select id from t where tenant = 3 and day_of(at) = '2024-01-01'")).isEmpty();
-        assertThat(values("select tenant from t where day_of(at) = '2024-01-01' and tenant < 9 order by 1"))
+        assertThat(values("select id from t where tenant = 3 and day_of(at) = '2024-01-01'"))
+                .isEmpty();
+        assertThat(
+                        values(
+                                "select tenant from t where day_of(at) = '2024-01-01' and tenant <"
+                                        + " 9 order by 1"))
                 .isEqualTo("4 5");
-        assertThat(values("select id from t where tenant > 0 order by tenant, day_of(at) desc limit 2"))
+        assertThat(
+                        values(
+                                "select id from t where tenant > 0 order by tenant, day_of(at) desc"
+                                        + " limit 2"))
                 .isEqualTo("3 4");
         assertThat(ask("delete from t where tenant = 2")).isEqualTo("DELETE 0\n");
         run("set timezone = 'Asia/Tokyo'");
@@ -113,11 +123,14 @@ class StaleIndexEntriesTest {
     @Test
     void aStaleEntry_isNoDuplicate() {
         run("insert into t values (11, 1, '2024-01-01 10:00Z'), (13, 3, '2024-01-01 10:00Z')");
-        run("insert into t values (12, 2, '2024-01-01 10:00Z') on conflict (tenant, day_of(at)) do update set id = 99");
+        run(
+                "insert into t values (12, 2, '2024-01-01 10:00Z') on conflict (tenant, day_of(at))"
+                        + " do update set id = 99");
         assertThat(ask("insert into t values (14, 4, '2024-01-01 10:00Z')")).startsWith("! 23505");
         run("set timezone = 'Europe/Berlin'");
         assertThat(ask("insert into t values (14, 4, '2024-01-01 10:00Z')")).startsWith("! 23505");
-        assertThat(values("select id from t where tenant > 0 order by id")).isEqualTo("2 3 4 5 11 12 13");
+        assertThat(values("select id from t where tenant > 0 order by id"))
+                .isEqualTo("2 3 4 5 11 12 13");
     }
 
     @Test
@@ -145,8 +158,11 @@ class StaleIndexEntriesTest {
         assertThat(upgrade()).hasSize(4).allMatch(line -> line.contains("is rebuilt"));
 
         run("select bt_index_check(indexrelid, true) from pg_index where indrelid = 't'::regclass");
-        run("set timezone = 'Europe/Berlin'; delete from t where id = 4; select bt_index_check('by_day')");
-        assertThat(ask("explain select tenant from t where tenant = 5")).contains("Index Only Scan");
+        run(
+                "set timezone = 'Europe/Berlin'; delete from t where id = 4; select"
+                        + " bt_index_check('by_day')");
+        assertThat(ask("explain select tenant from t where tenant = 5"))
+                .contains("Index Only Scan");
     }
 
     @Test
@@ -190,9 +206,12 @@ class StaleIndexEntriesTest {
 
     @Test
     void aReplacedFunction_rebuildsItsIndexes_orInvalidatesThem() {
-        var replace = "create or replace function day_of(timestamptz) returns date immutable language sql as ";
+        var replace =
+                "create or replace function day_of(timestamptz) returns date immutable language sql"
+                        + " as ";
         run(replace + "'select $1::date + 1'");
-        assertThat(values("select id from t where tenant = 4 and day_of(at) = '2024-01-02'")).isEqualTo("4");
+        assertThat(values("select id from t where tenant = 4 and day_of(at) = '2024-01-02'"))
+                .isEqualTo("4");
         run(replace + "'select $1::date + 1 / 0'");
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("2");
     }

@@ -2,8 +2,10 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Statements about the session, its transaction, cursors and settings, and utility statements such
 /// as COPY, EXPLAIN and VACUUM.

@@ -2,12 +2,14 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Matches the columns of a parent with those of a descendant, by name. The descendant may have
 /// them in another order, and may have dropped or further ones. PostgreSQL's `AttrMap`.
@@ -181,6 +183,7 @@ public final class ColumnMap {
                 i.options(),
                 i.isDeferrable(),
                 i.classOptions(),
-                i.exclusionOperators(), i.hasRecords());
+                i.exclusionOperators(),
+                i.hasRecords());
     }
 }

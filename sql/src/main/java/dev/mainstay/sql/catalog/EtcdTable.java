@@ -9,10 +9,12 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The table `ha.kv`: the keys of the etcd API, which lie in the same store.
 final class EtcdTable {
@@ -95,7 +97,10 @@ final class EtcdTable {
                 true,
                 "btree",
                 Map.of(),
-                false, List.of(), List.of(), false);
+                false,
+                List.of(),
+                List.of(),
+                false);
     }
 
     private static Column column(int number, String name, int type, @Nullable String generated) {

@@ -10,11 +10,13 @@ import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// The descriptor of a table, view, materialized view, sequence or composite type: a row of
 /// `pg_class` with its columns, indexes, constraints and triggers. System relations have one too;
@@ -243,7 +245,8 @@ public record Relation(
             Map<String, String> options,
             boolean isDeferrable,
             List<Map<String, String>> classOptions,
-            List<Integer> exclusionOperators, boolean hasRecords) {
+            List<Integer> exclusionOperators,
+            boolean hasRecords) {
 
         /// Returns whether the index has one entry for each row, in the order of its columns. Every
         /// other method has an entry for each token of a row.
@@ -273,7 +276,8 @@ public record Relation(
                     options,
                     isDeferrable,
                     classOptions,
-                    exclusionOperators, hasRecords);
+                    exclusionOperators,
+                    hasRecords);
         }
 
         /// Returns how many of the first parts are columns of the table.

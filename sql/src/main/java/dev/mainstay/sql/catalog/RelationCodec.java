@@ -20,6 +20,7 @@ import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
+
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -233,7 +234,9 @@ final class RelationCodec {
                 .uses(Feature.INDEX_METHODS, !index.isBtree())
                 .since(Feature.INDEX_METHODS)
                 .list(index.classOptions(), CatalogFieldWriter::texts)
-                .numbers(index.exclusionOperators()).since(Feature.ENTRY_RECORDS).flag(index.hasRecords());
+                .numbers(index.exclusionOperators())
+                .since(Feature.ENTRY_RECORDS)
+                .flag(index.hasRecords());
     }
 
     private static Index index(CatalogFieldReader from) {
@@ -253,7 +256,8 @@ final class RelationCodec {
                 from.texts(),
                 from.flag(),
                 from.list(CatalogFieldReader::texts),
-                from.numbers(), from.flag());
+                from.numbers(),
+                from.flag());
     }
 
     private static boolean isTextSearchKey(int type) {

@@ -10,11 +10,13 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.Feature;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// CREATE INDEX, DROP INDEX and REINDEX with CONCURRENTLY. Each is a sequence of [IndexPhases],
 /// during which the table's readers and writers go on. A failure leaves an invalid index, as in
@@ -114,7 +116,8 @@ public final class ConcurrentIndexes {
                 steps.build();
                 if (index.isDeferrable() || index.isExclusion()) {
                     // Checks of the constraint lock keys under the index's storage number.
-                    steps.runWithoutWriters((ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
+                    steps.runWithoutWriters(
+                            (ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
                 } else {
                     steps.run((ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
                 }

@@ -8,9 +8,11 @@ import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The entry point for DDL: runs a statement within its transaction, and restarts it if concurrent
 /// DDL got in between.
@@ -47,7 +49,9 @@ public final class DdlExecutor {
     ///
     /// @param index the name of the only index to build; null for all
     public static void reindex(int table, @Nullable String index, DdlContext context) {
-        run(context, ddl -> {
+        run(
+                context,
+                ddl -> {
                     new Reindex(ddl).run(table, index);
                     return -1;
                 });
@@ -55,7 +59,9 @@ public final class DdlExecutor {
 
     /// Runs CLUSTER or VACUUM FULL on a table: see [Reindex#compact].
     public static void compact(int table, @Nullable String clustered, DdlContext context) {
-        run(context, ddl -> {
+        run(
+                context,
+                ddl -> {
                     new Reindex(ddl).compact(table, clustered);
                     return -1;
                 });

@@ -21,6 +21,9 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Feature;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// One running DDL statement: the catalog with its changes so far, and the name look-ups, locks and
 /// notices that all kinds of statements use.
@@ -391,7 +393,8 @@ final class DdlStatement {
         checkUnused(table, command, isRead);
     }
 
-    /// Like [#checkUnused], for a change that leaves the rows and indexes to a query that reads them.
+    /// Like [#checkUnused], for a change that leaves the rows and indexes to a query that reads
+    /// them.
     void checkNotWritten(Relation table, String command) {
         checkUnused(table, command, false);
     }

@@ -10,6 +10,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -87,8 +88,11 @@ final class FunctionIndexes {
                             Notice.Severity.WARNING,
                             new SqlException(
                                             SqlState.WARNING,
-                                            "index \"%s\" calls the changed function".formatted(index.name()))
-                                    .withHint("If the function's results have changed, run REINDEX.")));
+                                            "index \"%s\" calls the changed function"
+                                                    .formatted(index.name()))
+                                    .withHint(
+                                            "If the function's results have changed, run"
+                                                    + " REINDEX.")));
             return;
         }
         var failure = ddl.failedRebuilds.get(index.oid());

@@ -4,9 +4,11 @@ import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.txn.Feature;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of an index, for the statement that creates or changes it.
 final class IndexDraft {
@@ -58,8 +60,7 @@ final class IndexDraft {
     /// can maintain.
     void useNewStorage(int number, DdlStatement ddl) {
         storage = number;
-        hasRecords =
-                ddl.allows(Feature.ENTRY_RECORDS) && build().isComputed();
+        hasRecords = ddl.allows(Feature.ENTRY_RECORDS) && build().isComputed();
     }
 
     Index build() {
@@ -84,7 +85,8 @@ final class IndexDraft {
                 options,
                 isDeferrable,
                 List.copyOf(classOptions),
-                List.copyOf(exclusionOperators), hasRecords);
+                List.copyOf(exclusionOperators),
+                hasRecords);
     }
 
     /// Returns the index for a partitioned table, which stores no entries.

@@ -7,11 +7,13 @@ import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.IndexValidation;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The transactions that build or drop one index while its table is in use.
 ///
@@ -97,8 +99,8 @@ final class IndexPhases {
         });
     }
 
-    /// Runs a short phase while the table has no writers. If they do not end soon, the phase lets the
-    /// queued writers pass, and tries again.
+    /// Runs a short phase while the table has no writers. If they do not end soon, the phase lets
+    /// the queued writers pass, and tries again.
     void runWithoutWriters(Step step) {
         boolean[] isDone = {false};
         while (!isDone[0]) {

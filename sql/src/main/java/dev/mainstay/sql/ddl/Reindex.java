@@ -7,11 +7,13 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Rebuilds indexes of a table under new storage numbers. Writers wait, and readers go on in their
 /// snapshots.
@@ -30,7 +32,9 @@ final class Reindex {
     void run(int oid, @Nullable String name) {
         var table = ddl.view().relation(oid);
         if (table != null) {
-            run(table, table.indexes().stream()
+            run(
+                    table,
+                    table.indexes().stream()
                             .filter(index -> name == null || index.name().equals(name))
                             .toList());
         }
@@ -55,7 +59,9 @@ final class Reindex {
                 ddl.put(table);
             }
         }
-        run(table, table.indexes().stream()
+        run(
+                table,
+                table.indexes().stream()
                         .filter(index -> index.isValid() && index.isComputed())
                         .toList());
     }

@@ -13,11 +13,13 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.TypeNames;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the routine that a statement names, with or without its argument types.
 final class RoutineNames {
@@ -89,7 +91,9 @@ final class RoutineNames {
         var found =
                 ProcedureCatalog.named(ddl.view(), object.names().getLast()).stream()
                         .filter(known -> RestrictedFunctions.contains(known.oid()))
-                        .filter(known -> path.contains(ExtensionMembers.namespace(known.oid(), 0, ddl.view())))
+                        .filter(known ->
+                                path.contains(
+                                        ExtensionMembers.namespace(known.oid(), 0, ddl.view())))
                         .filter(known -> types == null || types.equals(known.argumentTypes()))
                         .toList();
         if (found.size() > 1) {

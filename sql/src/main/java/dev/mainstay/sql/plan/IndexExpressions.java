@@ -9,9 +9,11 @@ import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// An index's columns and predicate as expressions of the query that reads its table. PostgreSQL's
 /// `IndexOptInfo`.
@@ -173,7 +175,8 @@ record IndexExpressions(
             add(order, graph, expressions.get(i), index.parts().get(i));
         }
         var primary = relation.rowIndex();
-        if (!index.holdsRows() && (sorted == expressions.size() || !index.isBtree())
+        if (!index.holdsRows()
+                && (sorted == expressions.size() || !index.isBtree())
                 && primary != null
                 && primary.parts().stream().noneMatch(this::isOutdated)) {
             for (var part : primary.parts()) {

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.service;
 
-
 /// The services that the engine and the node provide to one session. `SqlEngine` creates them; the
 /// [Cluster], the [Publishers] and the [ScanHelpers] come from the server.
 public record EngineServices(

@@ -20,11 +20,13 @@ import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The seam between a session and the parser, analyzer, planner, executor and DDL. `SqlEngine`
 /// implements it in the package above, so that this package need not depend on those stages.
@@ -153,8 +155,7 @@ public interface Engine {
     /// statement with CONCURRENTLY.
     ///
     /// @param work returns the session's state in the running phase
-    void executeInPhases(
-            StatementSource source, Phases phases, Supplier<StatementContext> work);
+    void executeInPhases(StatementSource source, Phases phases, Supplier<StatementContext> work);
 
     /// Runs the ON COMMIT actions of temporary tables. Called before the commit, if there are such
     /// tables.

@@ -11,6 +11,7 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -157,7 +158,8 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Runs one statement in a session of [#openInternal].
     public void executeInternal(
             SessionClient client, Map<String, String> settings, String statement) {
-        executeInternal(currentCatalog().databases().getFirst().name(), client, settings, statement);
+        executeInternal(
+                currentCatalog().databases().getFirst().name(), client, settings, statement);
     }
 
     /// Like the method for the first database, in any database.

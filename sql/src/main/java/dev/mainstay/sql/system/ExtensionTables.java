@@ -9,8 +9,10 @@ import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.type.PgArray;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
 
 /// The relations about extensions, and `pg_proc` with the functions of installed extensions.
 final class ExtensionTables {
@@ -57,16 +59,24 @@ final class ExtensionTables {
     static void initialPrivileges(SystemScan request) {
         for (var object : BuiltInObjects.privileges()) {
             var texts = Privileges.texts(object, request.catalog());
-            initialPrivileges(request, object.object(), object.catalog(), 'i', AclItems.array(texts));
+            initialPrivileges(
+                    request, object.object(), object.catalog(), 'i', AclItems.array(texts));
         }
         for (int function : RestrictedFunctions.installed(request.catalog())) {
-            var texts = Privileges.texts(RestrictedFunctions.initialGrants(function), request.catalog());
-            initialPrivileges(request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', AclItems.array(texts));
+            var texts =
+                    Privileges.texts(
+                            RestrictedFunctions.initialGrants(function), request.catalog());
+            initialPrivileges(
+                    request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', AclItems.array(texts));
         }
         for (var relation : request.catalog().relations()) {
             if (Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0) {
                 initialPrivileges(
-                        request, relation.oid(), BuiltInObjects.CLASS_RELATION, 'i', AclItems.system());
+                        request,
+                        relation.oid(),
+                        BuiltInObjects.CLASS_RELATION,
+                        'i',
+                        AclItems.system());
             }
         }
     }

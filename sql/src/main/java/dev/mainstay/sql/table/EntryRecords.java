@@ -8,11 +8,13 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Encodes the records in which an index with an expression or a predicate lists the entries that
 /// it made for each row. Part of the disk format.
@@ -22,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A record's key has the index's storage number, the byte 255, which begins no entry, and the
 /// row's key. So records are loaded, copied and dropped with the entries. A long record is cut into
-/// chunks, and each later chunk appends its number to the key. A chunk's value begins with a byte of
-/// flags. Together the chunks hold a revision (see [Listed]) and, for
-/// each entry, whether it is unique and its key without the storage number and the row's key.
+/// chunks, and each later chunk appends its number to the key. A chunk's value begins with a byte
+/// of flags. Together the chunks hold a revision (see [Listed]) and, for each entry, whether it is
+/// unique and its key without the storage number and the row's key.
 public final class EntryRecords {
 
     private static final int MARKER = 0xFF;
@@ -100,7 +102,10 @@ public final class EntryRecords {
         for (int chunk = 0, from = 0; from < bytes.length; chunk++, from += CHUNK_BYTES) {
             int length = Math.min(CHUNK_BYTES, bytes.length - from);
             var value = new byte[1 + length];
-            value[0] = (byte) ((from + length < bytes.length ? HAS_MORE : 0) | (chunk > 0 ? IS_LATER : 0));
+            value[0] =
+                    (byte)
+                            ((from + length < bytes.length ? HAS_MORE : 0)
+                                    | (chunk > 0 ? IS_LATER : 0));
             System.arraycopy(bytes, from, value, 1, length);
             store.accept(key(rowKey, chunk), value);
         }

@@ -6,9 +6,11 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.KeyCursor;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Compares one index of any method with its table, in one snapshot and in constant memory. Belongs
 /// to one statement's thread.
@@ -48,7 +50,12 @@ final class IndexCheck {
                 @Nullable Object[] row = new @Nullable Object[format.columns()];
                 for (int column : columns) {
                     row[column] =
-                            format.decode(rows.key(), rows.value(), rows.valueOffset(), column, source.chunks());
+                            format.decode(
+                                    rows.key(),
+                                    rows.value(),
+                                    rows.valueOffset(),
+                                    column,
+                                    source.chunks());
                 }
                 checkRow(rows.key(), row, isComplete);
             }
@@ -85,8 +92,7 @@ final class IndexCheck {
         }
     }
 
-    private void checkRecord(
-            EntryRecords.Listed listed, byte[] key, @Nullable Object[] row) {
+    private void checkRecord(EntryRecords.Listed listed, byte[] key, @Nullable Object[] row) {
         for (var entry : listed.entries()) {
             if (!isStored(entry, key)
                     || (index.isBtree()
@@ -103,7 +109,8 @@ final class IndexCheck {
         return stored != null
                 && Arrays.equals(
                         rowKey,
-                        IndexKeys.rowKey(table.storage(), entry.key(), stored.value(), stored.offset()));
+                        IndexKeys.rowKey(
+                                table.storage(), entry.key(), stored.value(), stored.offset()));
     }
 
     private void checkNoOtherKeys() {
@@ -115,7 +122,9 @@ final class IndexCheck {
         }
         if (count != accounted) {
             throw corrupt("index \"%s\" has entries that match no row")
-                    .withDetail("No row accounts for %d of its %d keys.".formatted(count - accounted, count));
+                    .withDetail(
+                            "No row accounts for %d of its %d keys."
+                                    .formatted(count - accounted, count));
         }
     }
 

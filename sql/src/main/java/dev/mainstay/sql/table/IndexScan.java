@@ -13,8 +13,10 @@ import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /// Reads rows through an index: a single row by its whole unique key, which needs no cursor, or the
 /// rows of a range of entries. PostgreSQL's counterpart is `nodeIndexscan.c`.
@@ -147,7 +149,9 @@ final class IndexScan implements Rows {
         var format = source.format();
         if (!keys.hasPlainColumnsOf(
                 key,
-                column -> format.decode(rowKey, row.value(), row.offset(), column, source.chunks()))) {
+                column ->
+                        format.decode(
+                                rowKey, row.value(), row.offset(), column, source.chunks()))) {
             return false;
         }
         if (!keys.index().hasExpressions()) {
@@ -207,7 +211,9 @@ final class IndexScan implements Rows {
 
     private Span span(byte[] prefix) {
         var range = seeks.range();
-        if (range == null && keys.index().hasRecords() && prefix.length == TableLayout.PREFIX_BYTES) {
+        if (range == null
+                && keys.index().hasRecords()
+                && prefix.length == TableLayout.PREFIX_BYTES) {
             return new Span(prefix, EntryRecords.endOfEntries(keys.index()));
         }
         var begin =

@@ -12,6 +12,9 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Corrects an index that was built from a snapshot while its table's writers went on, like
 /// PostgreSQL's `validate_index`. It begins when all writers maintain the index ([InvalidIndex]).
@@ -174,7 +176,8 @@ public final class IndexValidation implements AutoCloseable {
         }
     }
 
-    /// The scans of the rows in both snapshots, and then of the entries or records in the second one.
+    /// The scans of the rows in both snapshots, and then of the entries or records in the second
+    /// one.
     private final class Scans {
 
         private final ReadView now = transactions.store().open();

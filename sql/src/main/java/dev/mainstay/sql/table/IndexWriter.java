@@ -1,8 +1,10 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.txn.RowLockMode;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /// Maintains one secondary index, or its exclusion constraint, for [TableWriter]. Each method is
 /// called after the row has been stored or deleted.

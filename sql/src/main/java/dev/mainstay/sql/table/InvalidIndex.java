@@ -9,12 +9,14 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Maintains an index that is ready but not valid, while it is built or dropped concurrently. Such
 /// an index may lack entries, and may have stale ones that no row accounts for. Belongs to one
@@ -25,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// - A writer stores a row's non-unique entries, and its record, with every version of the row.
 /// - A row gains or loses a unique key only under the lock of that key. A unique entry counts only
 ///   if its row really has the key.
-/// - A record may describe an earlier version of its row, or a row that is gone. But it always lists
-///   the entries that name the row, and is replaced only under the lock of its own key.
+/// - A record may describe an earlier version of its row, or a row that is gone. But it always
+///   lists the entries that name the row, and is replaced only under the lock of its own key.
 final class InvalidIndex implements IndexWriter {
 
     private final TableLayout layout;

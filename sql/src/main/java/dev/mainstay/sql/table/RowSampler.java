@@ -11,6 +11,9 @@ import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +23,6 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Draws a sample of a table's rows, and estimates their number, by reading a bounded number of
 /// rows. PostgreSQL picks random blocks; a sorted store has no block numbers, so this class picks
@@ -130,12 +132,12 @@ public final class RowSampler {
         return sample.finish(table.oid(), now, rows);
     }
 
-    /// Passes a sample of the keys `from <= key < to` to `add`, and returns the number of all of them.
-    static long keys(ReplicatedStore store, ReadView view, byte[] from, byte[] to, Consumer<byte[]> add) {
- return new RowSampler(store, view).sample(from, to,
-                        WHOLE_ROWS_MAX,
-                        PROBES,
-                        (key, _) -> add.accept(key));
+    /// Passes a sample of the keys `from <= key < to` to `add`, and returns the number of all of
+    /// them.
+    static long keys(
+            ReplicatedStore store, ReadView view, byte[] from, byte[] to, Consumer<byte[]> add) {
+        return new RowSampler(store, view)
+                .sample(from, to, WHOLE_ROWS_MAX, PROBES, (key, _) -> add.accept(key));
     }
 
     /// Passes the sample to `add` in the order of keys, and returns the number of all rows.

@@ -19,6 +19,9 @@ import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +32,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
 /// writes them meanwhile.
@@ -160,7 +162,12 @@ public final class StoredRewrite implements TableRewrite {
             boolean isOfSnapshot = !index.isValid();
             var entries = new IndexEntryBuilder(keys, rules, execution);
             try (var build = new IndexBuild(layout, entries, execution)) {
-                forEach(table, isOfSnapshot, entries::reads, execution, (rows, row) -> build.addEntries(rows.key(), row, rows.revision()));
+                forEach(
+                        table,
+                        isOfSnapshot,
+                        entries::reads,
+                        execution,
+                        (rows, row) -> build.addEntries(rows.key(), row, rows.revision()));
                 build.finish((key, value) -> {
                     var rowKey = IndexKeys.rowKey(table.storage(), key, value, 0);
                     var row =
@@ -175,7 +182,12 @@ public final class StoredRewrite implements TableRewrite {
                 var check =
                         new ExclusionCheck(
                                 layout, entries, execution, tables.foreignKeys(execution));
-                forEach(table, false, entries::reads, execution, (rows, row) -> check.checkExisting(rows.key(), row));
+                forEach(
+                        table,
+                        false,
+                        entries::reads,
+                        execution,
+                        (rows, row) -> check.checkExisting(rows.key(), row));
             }
         }
     }
@@ -201,8 +213,16 @@ public final class StoredRewrite implements TableRewrite {
             var entries = new IndexEntryBuilder(keys, rules, execution);
             var sink = new KeyBuilder();
             boolean[] isSame = {true};
-            forEach(table, false, entries::reads, execution, (rows, row) ->
-                    isSame[0] &= Arrays.equals(rows.key(), entries.uniqueKey(sink, entries.values(row))));
+            forEach(
+                    table,
+                    false,
+                    entries::reads,
+                    execution,
+                    (rows, row) ->
+                            isSame[0] &=
+                                    Arrays.equals(
+                                            rows.key(),
+                                            entries.uniqueKey(sink, entries.values(row))));
             return isSame[0];
         }
     }

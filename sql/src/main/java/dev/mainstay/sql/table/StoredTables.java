@@ -84,7 +84,8 @@ public final class StoredTables implements TableAccess {
         return isCommitted(table.storage(), execution)
                 && (!(scan instanceof Plan.IndexScan by)
                         || by.index().holdsRows()
-                        || (isCommitted(by.index().storage(), execution) && !by.index().mayHaveStaleEntries()));
+                        || (isCommitted(by.index().storage(), execution)
+                                && !by.index().mayHaveStaleEntries()));
     }
 
     private static boolean isCommitted(int storage, Execution execution) {
@@ -163,7 +164,8 @@ public final class StoredTables implements TableAccess {
             var memory = StatementMemory.of(String.valueOf(env.setting("work_mem")));
             try (var execution =
                     new Execution(env, transaction, this, new @Nullable Object[0], memory)) {
-                new IndexCheck(beginScan(table, index, execution), index, execution).run(isComplete);
+                new IndexCheck(beginScan(table, index, execution), index, execution)
+                        .run(isComplete);
             }
         };
     }

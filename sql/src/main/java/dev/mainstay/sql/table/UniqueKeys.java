@@ -5,8 +5,10 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-import java.util.Arrays;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
 
 /// Locks the unique keys of one valid index for a writer, and finds the rows that have them.
 /// Belongs to one statement's thread.

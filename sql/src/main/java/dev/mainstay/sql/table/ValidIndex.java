@@ -6,11 +6,13 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Maintains a valid secondary index of any method. Only unique entries need locks, since no two
 /// rows share any other entry. Belongs to one statement's thread.
@@ -100,8 +102,8 @@ final class ValidIndex implements IndexWriter {
         }
     }
 
-    /// Returns false for an entry of a btree that is missing or belongs to another row, as it may if
-    /// an expression has given different results for the same row.
+    /// Returns false for an entry of a btree that is missing or belongs to another row, as it may
+    /// if an expression has given different results for the same row.
     private boolean isOwn(IndexKeys.Entry entry, byte[] key) {
         var index = keys.index();
         boolean isInDoubt =

@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan.tree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
+
 import java.util.List;
 import java.util.Map;
 
@@ -31,7 +32,10 @@ public final class TidLookup {
                     true,
                     "btree",
                     Map.of(),
-                    false, List.of(), List.of(), false);
+                    false,
+                    List.of(),
+                    List.of(),
+                    false);
 
     private TidLookup() {}
 

@@ -13,11 +13,13 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 
-/// The functions of the extension `amcheck`. Unlike PostgreSQL's they accept an index of any method,
-/// and a partitioned index. The store has no tree whose parents could be checked, so
+import java.util.Objects;
+
+/// The functions of the extension `amcheck`. Unlike PostgreSQL's they accept an index of any
+/// method, and a partitioned index. The store has no tree whose parents could be checked, so
 /// `bt_index_parent_check` differs only in its lock.
 final class AmcheckFunctions {
 
@@ -25,7 +27,9 @@ final class AmcheckFunctions {
 
     static void register(Builtins builtins) {
         builtins.many("bt_index_check", (call, a) -> check(call, "bt_index_check", a, false))
-                .many("bt_index_parent_check", (call, a) -> check(call, "bt_index_parent_check", a, true));
+                .many(
+                        "bt_index_parent_check",
+                        (call, a) -> check(call, "bt_index_parent_check", a, true));
     }
 
     private static Object check(
@@ -41,12 +45,16 @@ final class AmcheckFunctions {
                             SqlState.INTERNAL_ERROR,
                             "could not open relation with OID " + Integer.toUnsignedString(oid))
                     : new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not an index");
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "\"" + relation.name() + "\" is not an index");
         }
         boolean isComplete = arguments.length > 1 && Objects.equals(arguments[1], true);
         for (var leaf : InheritanceTree.leaves(catalog, table)) {
             var index =
-                    leaf.index(table.isPartitioned() ? InheritanceTree.ownPart(catalog, leaf, oid) : oid);
+                    leaf.index(
+                            table.isPartitioned()
+                                    ? InheritanceTree.ownPart(catalog, leaf, oid)
+                                    : oid);
             // The system catalogs are computed, and have no entries.
             if (index != null
                     && leaf.isPopulated()
@@ -58,7 +66,11 @@ final class AmcheckFunctions {
     }
 
     private static void check(
-            Env env, Relation table, Relation.Index index, boolean isComplete, boolean locksWriters) {
+            Env env,
+            Relation table,
+            Relation.Index index,
+            boolean isComplete,
+            boolean locksWriters) {
         if (!index.isValid()) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,
@@ -90,7 +102,10 @@ final class AmcheckFunctions {
                         .oid();
         if (role == null
                 || !new RolePrivileges(catalog, role)
-                        .has(RolePrivileges.restrictedFunction(oid, catalog), AclPrivilege.EXECUTE, false)) {
+                        .has(
+                                RolePrivileges.restrictedFunction(oid, catalog),
+                                AclPrivilege.EXECUTE,
+                                false)) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + name);
         }

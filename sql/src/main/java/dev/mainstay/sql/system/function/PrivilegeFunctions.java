@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
+
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
@@ -17,8 +18,10 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueLimit;
-import java.util.Locale;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
 
 /// `has_table_privilege` and its relatives. Each has six forms: the role is the current one, a name
 /// or an oid, and the object is a name or an oid.
