@@ -12,6 +12,11 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,9 +26,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /// Logical decoding where PostgreSQL cannot be the judge: the order of net changes, loads, and lost
 /// slots. `scripts/replication` has the rest.
@@ -284,6 +286,8 @@ class DecodingTest {
 
     @Test
     void messageLsns_liePastEveryEarlierPosition_andDifferFromTheirNeighbours() {
+        // With this index the load commits by intents, and their fold has a later LSN.
+        run("drop index t_abs_idx");
         run("insert into t values (0, 0, 0)");
         applyAndCompare();
         var before = run("select ha.snapshot_lsn()").getFirst();
