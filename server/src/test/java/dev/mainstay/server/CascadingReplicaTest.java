@@ -7,15 +7,17 @@ import dev.mainstay.client.proto.AdminGrpc;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.follow.Following;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A chain of whole nodes in this process: the voter n, c1 that follows n, and c2 that follows c1.
 class CascadingReplicaTest {
@@ -78,6 +80,16 @@ class CascadingReplicaTest {
             n.sql("UPDATE t SET v = '%d' WHERE id = 2".formatted(i));
             assertThat(c2.sql("SELECT v FROM t WHERE id = 2")).isEqualTo(String.valueOf(i));
         }
+    }
+
+    @Test
+    void theJobsOfAllMembers_areShown_andThoseOfTheLeaderRunOnlyThere() throws Exception {
+        var ran =
+                "SELECT string_agg(member, ',' ORDER BY member) FROM ha.jobs WHERE last_success IS"
+                    + " NOT NULL AND name = ";
+        c2.awaitSql(ran + "'watch sessions'", "c1,c2,n");
+        c2.awaitSql(ran + "'limit slots'", "n");
+        c2.awaitSql("SELECT count(*) FROM ha.jobs WHERE failures > 0", "0");
     }
 
     @Test
