@@ -86,7 +86,7 @@ class CascadingReplicaTest {
     void theJobsOfAllMembers_areShown_andThoseOfTheLeaderRunOnlyThere() throws Exception {
         var ran =
                 "SELECT string_agg(member, ',' ORDER BY member) FROM ha.jobs WHERE last_success IS"
-                    + " NOT NULL AND name = ";
+                        + " NOT NULL AND name = ";
         c2.awaitSql(ran + "'watch sessions'", "c1,c2,n");
         c2.awaitSql(ran + "'limit slots'", "n");
         c2.awaitSql("SELECT count(*) FROM ha.jobs WHERE failures > 0", "0");

@@ -3,8 +3,8 @@
 /// and other threads only cancel, terminate or inspect it. Start at [Session], then read
 /// [PortalRunner] and [StatementDispatcher].
 ///
-/// - Entry points: [Sessions], [Session], [SessionClient], [Login], and [Engine], the seam to the
-///   parser, planner and executor.
+/// - Entry points: [Sessions], [ConnectionSlots], [Session], [SessionClient], [Login], and
+///   [Engine], the seam to the parser, planner and executor.
 /// - The path of a statement: [StatementSource], [StatementCompiler], [TableFromQuery],
 ///   [CompiledStatement], [NamedStatements], [Portal], [Portals], [PortalRunner], [OpenQuery],
 ///   [PortalRows], [CursorMove], [StoredRows], [StatementDispatcher], [RunningStatement],
@@ -25,8 +25,8 @@
 ///   [SubscriptionStatus], [SubscriptionSignals].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
 ///   [SnapshotEviction], [LsnTimeline].
-/// - Monitoring: [SessionViews], [ProgressViews], [LockView], [SessionActivity], [StatementTimes],
-///   [DatabaseCounters], [CopyProgress], [MemberRows], [AuditedChange].
+/// - Monitoring: [SessionViews], [ProgressViews], [LockView], [JobView], [SessionActivity],
+///   [StatementTimes], [DatabaseCounters], [CopyProgress], [MemberRows], [AuditedChange].
 @NullMarked
 package dev.mainstay.sql.session;
 
