@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
@@ -36,6 +38,7 @@ import java.util.zip.GZIPInputStream;
 /// `-Dpagila` names the folder with `pagila-schema.sql.gz` and `pagila-data.sql.gz`.
 @Tag("blackbox")
 @Tag("long")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class PagilaMigrationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int CLIENTS = 6;
@@ -175,6 +178,7 @@ class PagilaMigrationTest {
     /// Runs a migration, and waits until every client has worked with its result.
     private void migrate(Connection session, String text) {
         migration = text;
+        System.out.printf("%tT %s%n", System.currentTimeMillis(), text);
         try {
             rows(session, text);
         } catch (SQLException e) {
@@ -190,6 +194,7 @@ class PagilaMigrationTest {
     }
 
     private void report(String error) {
+        System.out.println(error);
         errors.add(error + ", at: " + migration);
     }
 
