@@ -7,6 +7,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// One session of a rental shop at READ COMMITTED, which never retries. It runs on a thread of its
 /// own until that thread is interrupted.
@@ -16,6 +18,14 @@ import java.util.function.IntSupplier;
 final class PagilaClient implements Runnable {
     /// The amount of every payment that a client makes. Pagila has no such payment.
     static final String AMOUNT = "77.77";
+
+    private static final int FIRST_PAYMENT = 32_099;
+
+    /// Clients pay on the 15th. This condition reads every partition, by its primary key.
+    private static final String IS_OURS =
+            IntStream.rangeClosed(1, 12)
+                    .mapToObj("'2022-%02d-15 00:00+00'"::formatted)
+                    .collect(Collectors.joining(", ", "payment_date in (", ")"));
 
     private static final int KINDS_OF_WORK = 8;
 
@@ -123,13 +133,15 @@ final class PagilaClient implements Runnable {
                     run(
                             session,
                             "update payment set staff_id = 3 - least(staff_id, 2) where payment_id"
-                                    + " = ?",
-                            16_050 + random.nextInt(16_000));
+                                + " = ? and "
+                                    + IS_OURS,
+                            FIRST_PAYMENT + random.nextInt(50));
             default ->
                     run(
                             session,
-                            "select sum(amount) from payment join rental using (rental_id)"
-                                    + " where payment.customer_id = ?",
+                            "select sum(amount) from payment join rental using (rental_id) where"
+                                + " payment.customer_id = ? and "
+                                    + IS_OURS,
                             customer);
         }
     }
@@ -140,7 +152,7 @@ final class PagilaClient implements Runnable {
                 "insert into payment (customer_id, staff_id, rental_id, amount, payment_date)"
                         + " values (?, 1, ?, "
                         + AMOUNT
-                        + ", timestamptz '2021-12-15 00:00+00' + ? * interval '1 month')",
+                        + ", make_timestamptz(2022, ?, 15, 0, 0, 0, 'UTC'))",
                 customer,
                 rental,
                 month.getAsInt());

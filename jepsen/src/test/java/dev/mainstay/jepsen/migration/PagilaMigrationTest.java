@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
@@ -16,6 +14,7 @@ import dev.mainstay.jepsen.cluster.PostgresServers;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -56,6 +56,12 @@ class PagilaMigrationTest {
             join pg_attribute c on c.attrelid = conrelid and c.attnum = conkey[1]
             join pg_attribute p on p.attrelid = confrelid and p.attnum = confkey[1]
             where contype = 'f'
+            """;
+
+    private static final String INDEX_CHECKS =
+            """
+            select bt_index_check(c.oid, true) from pg_class c join pg_am m on m.oid = relam
+            where relnamespace = 'public'::regnamespace and relkind = 'i' and amname = 'btree'
             """;
 
     private final List<String> errors = new CopyOnWriteArrayList<>();
@@ -204,6 +210,8 @@ class PagilaMigrationTest {
         for (var query : orphanQueries) {
             assertThat(number(session, query)).as(query).isZero();
         }
+        rows(session, "create extension amcheck");
+        assertThat(rows(session, INDEX_CHECKS)).hasSizeGreaterThan(40);
     }
 
     private static int number(Connection session, String query) throws SQLException {

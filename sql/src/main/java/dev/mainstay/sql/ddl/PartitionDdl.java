@@ -14,6 +14,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -188,6 +189,7 @@ final class PartitionDdl {
                         key.foreign() != null
                                 && table.inheritance().parentPart(key.oid()) != 0
                                 && !keys.contains(key.oid()))
+                .sorted(Comparator.comparing(Relation.Constraint::name))
                 .forEach(key -> ownForeignKey(draft, key, naming));
         ddl.put(draft.build());
         new ReferencedPartitions(ddl).removeKeysTo(partition);

@@ -99,6 +99,8 @@ final class PartitionParts {
                         key.foreign() != null
                                 && isWanted.test(key.oid())
                                 && !InheritanceTree.isForReferencedPartition(parent, key))
+                // PostgreSQL locks the referenced tables in this order.
+                .sorted(Comparator.comparing(Constraint::name))
                 .forEach(this::addForeignKey);
         parent.triggers().stream()
                 .filter(trigger -> trigger.isForEachRow() && isWanted.test(trigger.oid()))
