@@ -34,4 +34,30 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- Runs these tests a second time with tiny thresholds, unless -Dtest chooses the tests. -->
+      <id>tiny</id>
+      <activation><property><name>!test</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tiny</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest</test>
+                  <forkCount>2</forkCount>
+                  <reportNameSuffix>tiny</reportNameSuffix>
+                  <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -10,6 +10,9 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+
+import org.jspecify.annotations.Nullable;
+
 import java.sql.Connection;
 
 /// The whole engine over a store in memory, for scripts to run on.
@@ -19,6 +22,9 @@ public final class MemoryServer implements Server {
 
     private final SqlEngine engine;
     private final Sessions sessions;
+
+    /// The other node, if this one is a follower whose sessions write through it.
+    private @Nullable MemoryServer leader;
 
     MemoryServer() {
         this(MemoryReplica.database());
@@ -33,6 +39,16 @@ public final class MemoryServer implements Server {
         sessions = new Sessions(transactions, new CatalogStore(), engine, 0, MAX_SESSIONS);
     }
 
+    /// Returns a follower whose sessions have `ha.route = leader`.
+    static MemoryServer routed() {
+        var first = new MemoryReplica();
+        var leader = new MemoryServer(first.newDatabase());
+        first.setCounting(leader.engine::serveSequenceRequest);
+        var follower = new MemoryServer(new MemoryReplica(first).standby().newDatabase());
+        follower.leader = leader;
+        return follower;
+    }
+
     RangeServer rangeServer() {
         return engine.rangeServer(sessions);
     }
@@ -41,6 +57,9 @@ public final class MemoryServer implements Server {
     public Connection connect() {
         var client = new TextClient();
         var session = sessions.open(new Login("postgres", true, "postgres"), client);
+        if (leader != null) {
+            session.settings().setDefault("ha.route", "leader");
+        }
         return new Connection() {
             @Override
             public String ask(String sql) {
@@ -62,5 +81,8 @@ public final class MemoryServer implements Server {
     @Override
     public void close() {
         sessions.close();
+        if (leader != null) {
+            leader.close();
+        }
     }
 }

@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.Script;
 import dev.mainstay.sql.script.Server;
-import dev.mainstay.sql.txn.MemoryReplica;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.function.Supplier;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
 /// Runs every file below `scripts/` in one session of an empty database, and compares the answers
-/// with those recorded from PostgreSQL 15.
+/// with those recorded from PostgreSQL 15. The build runs this class a second time with tiny
+/// thresholds.
 class ScriptsTest {
 
     static final Path RESOURCES = Path.of("src/test/resources/dev/mainstay/sql");
@@ -27,12 +31,18 @@ class ScriptsTest {
                 .toList();
     }
 
+    /// Plays a file on the leader or, with tiny thresholds, through a follower.
     static void assertPlaysAsRecorded(Path file) throws IOException {
-        assertPlaysAsRecorded(file, MemoryServer::new);
+        assertPlaysAsRecorded(file, Thresholds.areTiny());
     }
 
-    private static void assertPlaysAsRecorded(Path file, Supplier<Server> servers)
-            throws IOException {
+    /// Plays a file on the node that [#assertPlaysAsRecorded(Path)] leaves out.
+    static void assertPlaysAsRecordedOnOtherNode(Path file) throws IOException {
+        assertPlaysAsRecorded(file, !Thresholds.areTiny());
+    }
+
+    private static void assertPlaysAsRecorded(Path file, boolean isRouted) throws IOException {
+        Supplier<Server> servers = isRouted ? MemoryServer::routed : MemoryServer::new;
         var script = Script.read(file);
         var difference = script.firstDifference(Player.testing(servers).play(script));
         if (difference.isPresent()) {
@@ -50,11 +60,11 @@ class ScriptsTest {
         assertPlaysAsRecorded(file);
     }
 
-    @Test
-    void answers_stayTheSame_whenEverythingSpills() throws IOException {
-        assertPlaysAsRecorded(
-                RESOURCES.resolve("scripts/dml/large-transactions.txt"),
-                () -> new MemoryServer(new MemoryReplica().newDatabase(4_000)));
+    @ParameterizedTest
+    @MethodSource("scripts")
+    @Tag("long")
+    void answers_areTheSame_onLeaderAndFollower(Path file) throws IOException {
+        assertPlaysAsRecordedOnOtherNode(file);
     }
 
     @Test

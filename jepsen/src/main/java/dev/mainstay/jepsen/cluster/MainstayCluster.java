@@ -25,11 +25,14 @@ public final class MainstayCluster implements KvCluster {
     private static final int GRPC = 1;
     private static final int RAFT = 2;
     private static final int HTTP = 3;
+    private static final String JAVA_OPTIONS = "MAINSTAY_JAVA_OPTS";
+    private static final String TINY = "-Dmainstay.thresholds=tiny";
 
     private final Path program;
     private final Path home;
     private final int basePort;
     private final int nodes;
+    private final Map<String, String> commonEnvironment = new TreeMap<>();
     private final Map<Integer, NodeProcess> running = new TreeMap<>();
     private final Map<Integer, Map<String, String>> environments = new TreeMap<>();
     private final Thread onExit = new Thread(this::cleanUp, "mainstay-clean-up");
@@ -51,33 +54,55 @@ public final class MainstayCluster implements KvCluster {
     /// Starts nodes whose leader stays in office while a busy machine pauses for seconds. A killed
     /// leader is still replaced at once.
     public static MainstayCluster startCalm(int nodes) throws IOException {
+        return start(nodes, calmSettings(nodes));
+    }
+
+    /// Like [#startCalm], but with tiny thresholds: a few rows take the paths of a large database.
+    public static MainstayCluster startTiny(int nodes) throws IOException {
+        var javaOptions = System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + TINY;
+        var environment = Map.of(JAVA_OPTIONS, javaOptions.strip());
+        var cluster = startWith(home(), nodes, setOptions(calmSettings(nodes)), environment);
+        if (!cluster.journals().contains("runs with " + TINY)) {
+            cluster.close();
+            throw new IOException("the nodes have started without " + TINY);
+        }
+        return cluster;
+    }
+
+    private static String[] calmSettings(int nodes) {
         var patientDisk = "ha.disk_stall_timeout=20s";
         // A lone node cannot lose its majority, and a longer timeout would only delay its start.
         return nodes == 1
-                ? start(nodes, patientDisk)
-                : start(nodes, patientDisk, "ha.election_timeout=3s");
+                ? new String[] {patientDisk}
+                : new String[] {patientDisk, "ha.election_timeout=3s"};
     }
 
     /// Starts nodes of the build in another checkout, to compare two of them.
     static MainstayCluster start(Path checkout, int nodes, String... settings) throws IOException {
+        return startWith(checkout, nodes, setOptions(settings), Map.of());
+    }
+
+    private static List<String> setOptions(String... settings) {
         var options = new ArrayList<String>();
         for (var setting : settings) {
             options.addAll(List.of("--set", setting));
         }
-        return startWith(checkout, nodes, options);
+        return options;
     }
 
     /// Starts a cluster from a backup.
     public static MainstayCluster restore(Path backup, int nodes) throws IOException {
-        return startWith(home(), nodes, List.of("--from", backup.toString()));
+        return startWith(home(), nodes, List.of("--from", backup.toString()), Map.of());
     }
 
-    private static MainstayCluster startWith(Path checkout, int nodes, List<String> options)
+    private static MainstayCluster startWith(
+            Path checkout, int nodes, List<String> options, Map<String, String> environment)
             throws IOException {
         var program = program(checkout);
         int basePort = Ports.freeBlock(nodes * PORTS_PER_NODE);
         var cluster =
                 new MainstayCluster(program, Directories.temporary("cluster"), basePort, nodes);
+        cluster.commonEnvironment.putAll(environment);
         Runtime.getRuntime().addShutdownHook(cluster.onExit);
         try {
             cluster.startAll(options);
@@ -286,7 +311,9 @@ public final class MainstayCluster implements KvCluster {
         var line = new ArrayList<>(List.of(program.toString(), "cluster", verb));
         line.addAll(Arrays.asList(arguments));
         line.addAll(List.of("--dir", home.toString()));
-        return new Answer(line, ExternalCommand.run(line, environment, "", COMMAND));
+        var whole = new TreeMap<>(commonEnvironment);
+        whole.putAll(environment);
+        return new Answer(line, ExternalCommand.run(line, whole, "", COMMAND));
     }
 
     private record Answer(List<String> line, ExternalCommand.Ran ran) {

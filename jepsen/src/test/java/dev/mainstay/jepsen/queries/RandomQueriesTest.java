@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.jepsen.compat.SqlClient;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /// Compares Mainstay's answers to generated statements with those of PostgreSQL.
 ///
@@ -33,30 +37,54 @@ class RandomQueriesTest {
 
     @Test
     void fixedSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(1, 4, 15);
+        run(false, 1, 4, 15);
     }
 
     @Test
     @Tag("long")
     void randomSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 1800);
+        run(false, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 1800);
     }
 
-    private static void run(long seed, int rounds, int seconds) throws IOException {
+    @Test
+    void tinyThresholds_andAFollower_changeNoAnswer() throws IOException {
+        run(true, 5, 2, 5);
+    }
+
+    @Test
+    @Tag("long")
+    void tinyThresholds_andAFollower_changeNoAnswer_ofRandomSeeds() throws IOException {
+        run(true, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
+    }
+
+    /// @param isTiny whether the session is on a follower of a cluster with tiny thresholds
+    private static void run(boolean isTiny, long seed, int rounds, int seconds) throws IOException {
         var postgresPort = Integer.getInteger("postgres.port");
         var mainstayPort = Integer.getInteger("sql.port");
         try (var postgres = postgresPort == null ? PostgresServers.start(0, "fsync=off") : null;
-                var mainstay = mainstayPort == null ? MainstayCluster.startCalm(1) : null;
+                var mainstay = mainstayPort == null ? start(isTiny) : null;
                 var servers =
                         new Servers(
                                 postgres == null ? postgresPort : postgres.port(0),
                                 System.getProperty("postgres.database", "postgres"),
-                                mainstay == null ? mainstayPort : mainstay.sqlPort(0))) {
+                                mainstay == null ? mainstayPort : sessionPort(mainstay))) {
             compare(
                     servers,
                     Long.getLong("queries.seed", seed),
                     Integer.getInteger("queries.rounds", rounds),
                     Duration.ofSeconds(Integer.getInteger("queries.seconds", seconds)));
+        }
+    }
+
+    private static MainstayCluster start(boolean isTiny) throws IOException {
+        return isTiny ? MainstayCluster.startTiny(2) : MainstayCluster.startCalm(1);
+    }
+
+    /// Returns the port of a follower, if the cluster has one.
+    private static int sessionPort(MainstayCluster cluster) throws IOException {
+        try (var first = new SqlClient(cluster.sqlPort(0), "postgres", Map.of())) {
+            boolean isLeader = first.run("select pg_is_in_recovery()").rows().contains("f");
+            return cluster.sqlPort(isLeader ? cluster.size() - 1 : 0);
         }
     }
 

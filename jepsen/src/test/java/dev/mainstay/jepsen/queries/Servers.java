@@ -3,9 +3,11 @@ package dev.mainstay.jepsen.queries;
 import dev.mainstay.jepsen.compat.SqlClient;
 import dev.mainstay.jepsen.compat.SqlClient.Answer;
 import dev.mainstay.jepsen.queries.Statement.Kind;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -51,7 +53,9 @@ final class Servers implements AutoCloseable {
 
     Servers(int postgresPort, String postgresDatabase, int mainstayPort) throws IOException {
         postgres = new SqlClient(postgresPort, postgresDatabase, SETTINGS);
-        mainstay = new SqlClient(mainstayPort, "postgres", SETTINGS);
+        var routed = new HashMap<>(SETTINGS);
+        routed.put("ha.route", "leader");
+        mainstay = new SqlClient(mainstayPort, "postgres", routed);
         // A seed must lead to the same plans in every run.
         run(mainstay, Statement.command("alter system set autovacuum = off"));
     }

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.schedules.ScheduleGenerator.Placement;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +21,6 @@ import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /// Do concurrent sessions get only outcomes that PostgreSQL could give? `jepsen/DESIGN.md` explains
 /// the method and lists the system properties, which all begin with `schedules.`.
@@ -29,6 +31,7 @@ class ConcurrentSchedulesTest {
             "leader,leader,leader,follower,follower,follower,switchover";
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private boolean areThresholdsTiny;
 
     @AfterEach
     void closeResources() throws Exception {
@@ -46,6 +49,19 @@ class ConcurrentSchedulesTest {
     @Tag("long")
     void randomSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
         search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 1800);
+    }
+
+    @Test
+    void tinyThresholds_changeNoOutcome() throws IOException {
+        areThresholdsTiny = true;
+        search(101, 8, 5);
+    }
+
+    @Test
+    @Tag("long")
+    void tinyThresholds_changeNoOutcome_ofRandomSeeds() throws IOException {
+        areThresholdsTiny = true;
+        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
     }
 
     private void search(long defaultSeed, int defaultCount, int defaultSeconds) throws IOException {
@@ -105,7 +121,11 @@ class ConcurrentSchedulesTest {
         if (System.getProperty("schedules.mainstay") != null) {
             return running("schedules.mainstay");
         }
-        var cluster = closedLater(MainstayCluster.startCalm(3));
+        var cluster =
+                closedLater(
+                        areThresholdsTiny
+                                ? MainstayCluster.startTiny(3)
+                                : MainstayCluster.startCalm(3));
         var ports = IntStream.range(0, cluster.size()).mapToObj(cluster::sqlPort).toList();
         return closedLater(new SqlNodes(ports, "postgres"));
     }

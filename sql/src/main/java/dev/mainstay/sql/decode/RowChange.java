@@ -3,12 +3,17 @@ package dev.mainstay.sql.decode;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.ValueIdentity;
-import java.util.function.Function;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
 
 /// The net change of one row, as an [OutputPlugin] gets it. Rows have a value for each attribute
 /// number, and are read when they are first needed. Valid only during the plugin's call.
 final class RowChange {
+
+    /// An unchanged value of up to this size is sent, even if it lies outside its row.
+    private static final int SENT_BYTES_MAX = 2_000;
 
     enum Kind {
         INSERT,
@@ -77,6 +82,7 @@ final class RowChange {
     boolean isUnchangedLargeValue(Relation.Column column) {
         int at = column.number() - 1;
         return after()[at] instanceof LargeValue now
+                && now.reference().length() > SENT_BYTES_MAX
                 && (table.isIdentityFull() || !table.isIdentity(column))
                 && before()[at] instanceof LargeValue old
                 && old.reference().equals(now.reference());

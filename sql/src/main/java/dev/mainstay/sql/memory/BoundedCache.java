@@ -19,6 +19,9 @@ public final class BoundedCache<K, V> {
     /// How many declined keys are remembered. At most one in 16 new keys is mistaken for one.
     private static final int DECLINED_MAX = 1 << (OFFER_HASH_BITS - 4);
 
+    /// Usually only its bytes limit a generation.
+    private static final int GENERATION_ENTRIES = Thresholds.of(Integer.MAX_VALUE, 4);
+
     private record Entry<V>(V value, long bytes) {}
 
     private final long generationBytes;
@@ -37,7 +40,7 @@ public final class BoundedCache<K, V> {
     private int declinedCount;
 
     public BoundedCache(long bytesMax) {
-        this.generationBytes = Thresholds.of(bytesMax, bytesMax >> 10) / 2;
+        this.generationBytes = bytesMax / 2;
     }
 
     public @Nullable V get(K key) {
@@ -66,7 +69,7 @@ public final class BoundedCache<K, V> {
             return;
         }
         var entry = new Entry<>(value, bytes + ENTRY_BYTES);
-        if (youngBytes + entry.bytes > generationBytes) {
+        if (youngBytes + entry.bytes > generationBytes || young.size() >= GENERATION_ENTRIES) {
             old = young;
             young = new ConcurrentHashMap<>();
             youngBytes = 0;

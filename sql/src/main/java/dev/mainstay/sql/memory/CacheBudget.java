@@ -15,7 +15,7 @@ public final class CacheBudget {
 
     /// The budget for values derived from the catalog.
     public static final CacheBudget OF_CATALOGS =
-            new CacheBudget(Thresholds.of(Runtime.getRuntime().maxMemory() / 8, 256 << 10));
+            new CacheBudget(Thresholds.of(Runtime.getRuntime().maxMemory() / 8, 8 << 20));
 
     private static final int CHARGE_BYTES = 96;
 

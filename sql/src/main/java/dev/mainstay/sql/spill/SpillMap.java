@@ -53,6 +53,7 @@ public final class SpillMap implements AutoCloseable {
     private final long heapLimit;
     private WorkArea area;
     private long heapBytes;
+    private long addedBytes;
     private long sequence;
 
     /// No key of the map is greater. A scan in key order thus finds its next row absent at once.
@@ -95,6 +96,7 @@ public final class SpillMap implements AutoCloseable {
         sequence++;
         highest = isAboveAll(key) ? key : highest;
         heapBytes += heapBytes(key, value);
+        addedBytes += heapBytes(key, value);
     }
 
     /// Like [#add], but first spills the map if it is full.
@@ -174,12 +176,12 @@ public final class SpillMap implements AutoCloseable {
 
     /// Whether the versions on the heap exceed their limit, or the node is short of memory.
     public boolean isFull() {
-        return area.isExceededBy(heapBytes);
+        return area.isExceededBy(heapBytes) && heapBytes >= Thresholds.leastBatchBytes(addedBytes);
     }
 
     /// Like [#isFull], but ignores the node's memory.
     public boolean isAboveLimit() {
-        return heapBytes > heapLimit;
+        return heapBytes > Math.max(heapLimit, Thresholds.leastBatchBytes(addedBytes));
     }
 
     public long heapBytes() {

@@ -20,7 +20,7 @@ import java.util.Arrays;
 final class LargeValueWriter implements LargeValueSink {
 
     /// A chunk is this many times as large as a row may be.
-    private static final int ROWS_OF_CHUNK = Thresholds.of(8, 40);
+    private static final int ROWS_OF_CHUNK = 8;
 
     private final TableLayout layout;
     private final Transaction transaction;
@@ -99,7 +99,10 @@ final class LargeValueWriter implements LargeValueSink {
     @Override
     public LargeValue.Reference store(byte[] value) {
         ValueLimit.checkStorable(value.length);
-        int size = ROWS_OF_CHUNK * rowBytesMax;
+        // Tiny chunks of one size would be too many for a value of megabytes.
+        int size =
+                Thresholds.of(
+                        ROWS_OF_CHUNK * rowBytesMax, Math.clamp(value.length / 2, 8, 64 << 10));
         var reference =
                 new LargeValue.Reference(
                         layout.table().storage(),

@@ -32,8 +32,8 @@ final class IntentStaging {
     private static final long DIRECT_DISPLACED_BYTES_MAX = 8 << 20;
 
     private static final int SAMPLE_STRIDE = 16;
-    private static final int PART_KEYS_MAX = Thresholds.of(4_000, 16);
-    private static final long PART_BYTES = Thresholds.of(512 << 10, 2 << 10);
+    private static final int PART_KEYS_MAX = 4_000;
+    private static final long PART_BYTES = Thresholds.of(512 << 10, 400);
 
     /// The most bytes of catalog keys that wait for the commit itself.
     private static final long KEPT_BYTES_MAX = Thresholds.of(128 << 10, 1 << 10);
@@ -47,6 +47,7 @@ final class IntentStaging {
     private final List<Intent> pending = new ArrayList<>();
     private long keptBytes;
     private long pendingBytes;
+    private long sentBytes;
     private int partKeys = PART_KEYS_MAX;
     private int parts;
 
@@ -135,7 +136,8 @@ final class IntentStaging {
             Optional.ofNullable(intent.expect()).ifPresent(keptExpects::add);
             return true;
         }
-        if ((pending.size() >= partKeys || pendingBytes + bytes > PART_BYTES) && !sendPending()) {
+        long partBytes = Math.max(PART_BYTES, Thresholds.leastBatchBytes(sentBytes));
+        if ((pending.size() >= partKeys || pendingBytes + bytes > partBytes) && !sendPending()) {
             return false;
         }
         pending.add(intent);
@@ -178,6 +180,7 @@ final class IntentStaging {
                 }
             }
         }
+        sentBytes += pendingBytes;
         pendingBytes = 0;
         return true;
     }

@@ -37,7 +37,7 @@ final class PrivateRange {
     private static final int DELETED_BYTES_PER_BYTE = 16;
 
     /// The most rows of a run. Short transactions wait while a member writes them to a file.
-    private static final int RUN_ROWS = Thresholds.of(100_000, 5);
+    private static final int RUN_ROWS = 100_000;
 
     private static final byte[] NONE = {};
 
@@ -61,6 +61,8 @@ final class PrivateRange {
 
     /// Whether the range's marker is in the store.
     private boolean isMarked;
+
+    private long sentBytes;
 
     /// Null while no command is in flight.
     private ReplicatedStore.@Nullable Pipeline pipeline;
@@ -135,9 +137,13 @@ final class PrivateRange {
         return pipeline == null || pipeline.isYielding() ? host.runBytes / 3 : host.runBytes;
     }
 
-    private static boolean isFull(SortedRun.Builder run, byte[] key, byte[] value, int bytesMax) {
+    private boolean isFull(SortedRun.Builder run, byte[] key, byte[] value, int bytesMax) {
         return run.count() == RUN_ROWS
-                || (run.count() > 0 && run.bytes() + key.length + value.length > bytesMax);
+                || (run.count() > 0 && exceeds(run.bytes() + key.length + value.length, bytesMax));
+    }
+
+    private boolean exceeds(long bytes, int bytesMax) {
+        return bytes > Math.max(bytesMax, Thresholds.leastBatchBytes(sentBytes));
     }
 
     /// Waits until every written row is in the buffer or in this node's store.
@@ -216,7 +222,7 @@ final class PrivateRange {
             // much.
             var old = write instanceof Write.Delete ? store.record(write.key().bytes()) : null;
             long size = size(write) + (old == null ? 0 : old.length / DELETED_BYTES_PER_BYTE);
-            if (bytes + size > PIECE_BYTES) {
+            if (exceeds(bytes + size, PIECE_BYTES)) {
                 send();
             }
             writes.add(write);
@@ -263,6 +269,7 @@ final class PrivateRange {
             isMarked = true;
         }
         host.onSend.run();
+        sentBytes += bytes;
         pipeline = pipeline == null ? store.openPipeline() : pipeline;
         pipeline.send(
                 command,

@@ -5,11 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.UnixDomainSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.StringJoiner;
 
@@ -22,16 +21,21 @@ final class PostgresConnection implements AutoCloseable {
     private final DataInputStream in;
 
     /// Logs in as `postgres`, whom the server must trust.
-    PostgresConnection(Path socket, String database) {
+    ///
+    /// @param options as in PGOPTIONS
+    PostgresConnection(SocketAddress address, String database, String options) {
         try {
-            channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+            channel = SocketChannel.open(address);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         in = new DataInputStream(Channels.newInputStream(channel));
-        var options = ("user\0postgres\0database\0" + database + "\0\0").getBytes(UTF_8);
-        var startup = ByteBuffer.allocate(8 + options.length);
-        var _ = exchange(startup.putInt(startup.capacity()).putInt(PROTOCOL_VERSION).put(options));
+        var fields =
+                "user\0postgres\0database\0%s\0options\0%s\0\0"
+                        .formatted(database, options)
+                        .getBytes(UTF_8);
+        var startup = ByteBuffer.allocate(8 + fields.length);
+        var _ = exchange(startup.putInt(startup.capacity()).putInt(PROTOCOL_VERSION).put(fields));
     }
 
     /// Returns the answer in the form of [Server.Connection#ask].

@@ -12,7 +12,7 @@ final class Recorder {
 
     /// @param arguments the server's socket, then scripts or folders of scripts
     static void main(String[] arguments) throws IOException {
-        var player = Player.recording(() -> new PostgresServer(Path.of(arguments[0])));
+        var player = Player.recording(() -> ScratchServer.ofPostgres(Path.of(arguments[0])));
         for (var path : List.of(arguments).subList(1, arguments.length)) {
             for (var file : Script.find(Path.of(path))) {
                 var script = Script.read(file);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 
 /// Plays statements of several sessions in a fixed order, like PostgreSQL's `isolationtester`.
 ///
@@ -25,6 +26,7 @@ public final class Scenario implements AutoCloseable {
             """;
 
     private static final String GOES_ON = " goes on";
+    private static final long POLL_NANOS = 200_000;
 
     private final Server server;
     private final List<String> found = new ArrayList<>();
@@ -133,7 +135,7 @@ public final class Scenario implements AutoCloseable {
                 if (!hasLockTimeout && connection.isBlocked()) {
                     return false;
                 }
-                Thread.onSpinWait();
+                LockSupport.parkNanos(POLL_NANOS);
             }
             return true;
         }

@@ -23,6 +23,12 @@ public final class Thresholds {
         return IS_TINY ? tiny : usual;
     }
 
+    /// Returns the least size of a task's next batch, which is usually 0. Tiny batches grow with
+    /// the bytes that the task has done, or a test with megabytes would need thousands of them.
+    public static int leastBatchBytes(long doneBytes) {
+        return IS_TINY ? (int) Math.min(doneBytes / 8, 256 << 10) : 0;
+    }
+
     public static boolean areTiny() {
         return IS_TINY;
     }

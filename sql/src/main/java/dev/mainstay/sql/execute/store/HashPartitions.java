@@ -1,16 +1,18 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
+
 import org.jspecify.annotations.Nullable;
 
 /// Spills rows to several files by the hash of their key, so that each file can be processed alone.
 /// A file that is still too large is split again at the next level, by other bits of the hash.
 public final class HashPartitions implements AutoCloseable {
 
-    /// The deepest level; it uses the last bits of the hash.
+    /// The deepest level, beyond which the hash may have no bits left.
     public static final int MAX_LEVEL = 7;
 
-    private static final int COUNT = 16;
-    private static final int BITS = 4;
+    private static final int BITS = Thresholds.of(4, 1);
+    private static final int COUNT = 1 << BITS;
     private static final int HASH_BITS = 32;
 
     private final int shift;

@@ -2,11 +2,13 @@ package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A stable sort: on the heap while the rows fit, else an external merge sort. PostgreSQL's
 /// counterpart is `tuplesort.c`.
@@ -122,13 +124,35 @@ public final class RowSorter implements AutoCloseable {
         if (file == null) {
             sortRows();
         }
+        while (file != null && runs.size() - 1 > RunMerge.WIDTH) {
+            lengthenRuns(file);
+        }
         rewind();
+    }
+
+    /// Merges the runs into fewer runs of a new file, so that a sort never needs more disk space
+    /// than twice its rows.
+    private void lengthenRuns(SpillFile old) {
+        var bounds = List.copyOf(runs);
+        file = new SpillFile();
+        runs.subList(1, runs.size()).clear();
+        try (old) {
+            for (int from = 0; from < bounds.size() - 1; from += RunMerge.WIDTH) {
+                int to = Math.min(from + RunMerge.WIDTH + 1, bounds.size());
+                var some = new RunMerge(old, bounds.subList(from, to), order);
+                for (var row = some.next(); row != null; row = some.next()) {
+                    check.run();
+                    file.write(row);
+                }
+                runs.add(file.end());
+            }
+        }
     }
 
     public void rewind() {
         at = 0;
         if (file != null) {
-            merge = new RunMerge(file, runs, order, check);
+            merge = new RunMerge(file, runs, order);
         }
     }
 
