@@ -3,8 +3,8 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.plan.tree.OpenRelations;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.plan.tree.PlanTree;
 import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
@@ -165,16 +165,8 @@ record PlannedStatement(
 
     @Override
     public boolean isQueryOf(int relation) {
-        return (plan.relations().contains(relation)
-                        || scans(plan.root(), relation)
-                        || plan.subPlans().stream().anyMatch(step -> scans(step, relation))
-                        || accesses.stream().anyMatch(access -> access.relation() == relation))
+        return OpenRelations.contains(plan, relation)
                 && accesses.stream()
                         .noneMatch(access -> access.purpose() == TableUse.Purpose.WRITE);
-    }
-
-    private static boolean scans(Plan step, int index) {
-        return (step instanceof Plan.IndexScan scan && scan.index().oid() == index)
-                || PlanTree.inputs(step).stream().anyMatch(input -> scans(input, index));
     }
 }

@@ -384,12 +384,7 @@ final class DdlStatement {
     /// Throws 55006 if this transaction still reads or writes the table, or has deferred checks on
     /// it.
     void checkUnused(Relation table, String command) {
-        // A running query needs no views and no partitioned tables: its plan reads stored tables.
-        boolean isRead =
-                table.kind() != RelationKind.VIEW
-                        && !table.isPartitioned()
-                        && !command.equals(DROP_INDEX)
-                        && backend().hasCursorOn(table.oid());
+        boolean isRead = !command.equals(DROP_INDEX) && backend().hasCursorOn(table.oid());
         checkUnused(table, command, isRead);
     }
 
@@ -397,6 +392,16 @@ final class DdlStatement {
     /// them.
     void checkNotWritten(Relation table, String command) {
         checkUnused(table, command, false);
+    }
+
+    /// Throws 55006 if an open query of this session scans the index.
+    void checkNotScanned(Relation.Index index, String command) {
+        if (backend().hasCursorOn(index.oid())) {
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE,
+                    "cannot %s \"%s\" because it is being used by active queries in this session"
+                            .formatted(command, index.name()));
+        }
     }
 
     private void checkUnused(Relation table, String command, boolean isRead) {
