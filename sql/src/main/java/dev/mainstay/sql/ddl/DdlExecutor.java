@@ -31,7 +31,12 @@ public final class DdlExecutor {
                                     new ViewDdl(ddl).create(create, parameters);
                             case PreparableStmt.UpdateStmt update ->
                                     new CatalogUpdateDdl(ddl).run(update, parameters);
-                            default -> new DdlDispatcher(ddl).run(statement);
+                            default -> {
+                                var before = ddl.view();
+                                long rows = new DdlDispatcher(ddl).run(statement);
+                                new FunctionIndexes(ddl).followCasts(before);
+                                yield rows;
+                            }
                         });
     }
 

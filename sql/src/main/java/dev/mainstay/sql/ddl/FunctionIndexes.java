@@ -1,6 +1,11 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
@@ -9,7 +14,10 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -18,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Deals with the indexes that call a function whose results may have changed. As in PostgreSQL,
 /// the rebuild is left to the user, who gets a warning. Only an index without records is rebuilt at
@@ -60,15 +69,14 @@ final class FunctionIndexes {
         }
         for (int oid : tables) {
             var table = table(oid);
-            if (table.session() != 0
-                    && table.namespace() != ddl.context.catalog().temporaryNamespace()) {
+            if (!hasEntries(table)) {
                 continue;
             }
             for (var index : table.indexes()) {
                 if (table.references().stream()
                         .anyMatch(
                                 use -> use.dependent() == index.oid() && isCallOf(use, changed))) {
-                    rebuild(table(oid), index);
+                    warnOrRebuild(table(oid), index);
                 }
             }
         }
@@ -78,10 +86,46 @@ final class FunctionIndexes {
         return Objects.requireNonNull(ddl.view().relation(oid));
     }
 
-    private void rebuild(Relation table, Relation.Index index) {
-        if (table.isPartitioned()) {
+    /// Rebuilds the indexes whose stored SQL has another meaning since the statement has created or
+    /// dropped a cast. In PostgreSQL such an index keeps the cast that it was created with.
+    void followCasts(CatalogSnapshot before) {
+        if (List.copyOf(before.objects(CatalogPrefix.CAST))
+                .equals(List.copyOf(ddl.view().objects(CatalogPrefix.CAST)))) {
             return;
         }
+        for (var table : List.copyOf(ddl.view().relations())) {
+            if (!hasEntries(table) || !table.equals(before.relation(table.oid()))) {
+                continue;
+            }
+            for (var index : table.indexes()) {
+                if (index.isValid()
+                        && !meaning(index, table, before)
+                                .equals(meaning(index, table, ddl.view()))) {
+                    rebuildOrInvalidate(table(table.oid()), index);
+                }
+            }
+        }
+    }
+
+    private static List<Expr> meaning(Relation.Index index, Relation table, CatalogView catalog) {
+        return Stream.concat(
+                        index.parts().stream().map(Relation.Part::expression),
+                        Stream.ofNullable(index.predicate()))
+                .filter(Objects::nonNull)
+                .map(sql ->
+                        new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
+                                .readExpression(sql, table, DdlExpressionKind.CHECK, 0, -1))
+                .toList();
+    }
+
+    /// Returns false for a partitioned table, and for a temporary table of another session.
+    private boolean hasEntries(Relation table) {
+        return !table.isPartitioned()
+                && (table.session() == 0
+                        || table.namespace() == ddl.context.catalog().temporaryNamespace());
+    }
+
+    private void warnOrRebuild(Relation table, Relation.Index index) {
         if (index.hasRecords()) {
             ddl.queueNotice(
                     new Notice(
@@ -93,8 +137,12 @@ final class FunctionIndexes {
                                     .withHint(
                                             "If the function's results have changed, run"
                                                     + " REINDEX.")));
-            return;
+        } else {
+            rebuildOrInvalidate(table, index);
         }
+    }
+
+    private void rebuildOrInvalidate(Relation table, Relation.Index index) {
         var failure = ddl.failedRebuilds.get(index.oid());
         if (failure != null) {
             invalidate(table, index, failure);

@@ -79,13 +79,11 @@ final class OnCommitActions {
     /// Empties a table. Few rows are deleted one by one, because a new storage number is a catalog
     /// change that all sessions notice.
     private void empty(Relation table) {
-        if (!ddl.rewrite().clear(ddl.rewriteContext(), table.storage(), FEW)) {
-            new TableRebuild(ddl).empty(table, new RelationDraft(table));
-            return;
-        }
-        for (var index : table.indexes()) {
-            if (!index.holdsRows()) {
-                ddl.rewrite().clear(ddl.rewriteContext(), index.storage(), FEW);
+        // An index may have many more keys than its table has rows.
+        for (int storage : table.storages()) {
+            if (!ddl.rewrite().clear(ddl.rewriteContext(), storage, FEW)) {
+                new TableRebuild(ddl).empty(table, new RelationDraft(table));
+                return;
             }
         }
     }
