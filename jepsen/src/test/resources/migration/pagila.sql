@@ -61,7 +61,7 @@ create function audit() returns trigger language plpgsql as 'begin insert into a
 create trigger audit after insert on payment for each row execute function audit()
 create or replace function last_updated() returns trigger language plpgsql as 'begin new.last_update = clock_timestamp(); return new; end'
 alter table payment disable trigger audit
-drop trigger audit on payment
+begin; lock payment; drop trigger audit on payment; commit
 create policy of_store on customer using (store_id = 1)
 alter table customer enable row level security
 

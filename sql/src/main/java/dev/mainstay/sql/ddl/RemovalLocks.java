@@ -1,5 +1,7 @@
 package dev.mainstay.sql.ddl;
 
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -18,10 +20,15 @@ import java.util.stream.Stream;
 /// 2. The relations that depend on them, as the search for dependents meets them.
 /// 3. The tables that lose a part, and those that a dropped foreign key refers to, in the order in
 ///    which the parts are deleted.
+///
+/// There is one exception: a partition never comes before its parent. PostgreSQL drops a trigger or
+/// a key from the partitions upwards, and deadlocks with the statements that are on their way down.
 final class RemovalLocks {
     private final DdlStatement ddl;
     private final int mode;
-    private final Set<Integer> locked = new HashSet<>();
+
+    /// The relations that are still to be locked, by oid and in PostgreSQL's order.
+    private final SequencedMap<Integer, Relation> pending = new LinkedHashMap<>();
 
     /// The partitioned tables whose default partition has been looked for.
     private final Set<Integer> parents = new HashSet<>();
@@ -33,63 +40,76 @@ final class RemovalLocks {
 
     /// @param nodes what [DropPlan#collect] has returned
     void take(List<ObjectAddress> targets, DropPlan plan, List<ObjectAddress> nodes) {
-        targets.forEach(this::lockTarget);
-        plan.dependents().forEach(this::lockRelation);
-        nodes.forEach(this::lockForDeletion);
+        targets.forEach(this::addTarget);
+        plan.dependents().forEach(this::addRelation);
+        nodes.forEach(this::addForDeletion);
+        while (!pending.isEmpty()) {
+            takeFromTop(pending.firstEntry().getValue());
+        }
     }
 
-    private void lockTarget(ObjectAddress target) {
+    private void takeFromTop(Relation relation) {
+        var parent = InheritanceTree.partitionedParent(ddl.view(), relation);
+        if (parent != null) {
+            takeFromTop(parent);
+        }
+        if (pending.remove(relation.oid()) != null) {
+            ddl.lock(relation, mode);
+        }
+    }
+
+    private void addTarget(ObjectAddress target) {
         var relation = ObjectRemoval.relationOf(ddl.view(), target);
         if (relation != null && isWhole(target, relation)) {
             var parent = InheritanceTree.partitionedParent(ddl.view(), relation);
             if (parent != null) {
-                lock(parent);
+                add(parent);
             }
-            lock(relation);
+            add(relation);
         } else if (relation != null) {
-            lockWithPartitions(relation);
+            addWithPartitions(relation);
         } else if (target.catalog() == BuiltInObjects.CLASS_CONSTRAINT) {
             for (var table : tablesWith(target)) {
-                lockWithPartitions(table);
-                lockReferenced(table, target);
+                addWithPartitions(table);
+                addReferenced(table, target);
             }
         }
     }
 
-    private void lockRelation(ObjectAddress node) {
+    private void addRelation(ObjectAddress node) {
         var relation = ObjectRemoval.relationOf(ddl.view(), node);
         if (relation != null) {
-            lock(relation);
+            add(relation);
         }
     }
 
-    private void lockForDeletion(ObjectAddress node) {
+    private void addForDeletion(ObjectAddress node) {
         var relation = ObjectRemoval.relationOf(ddl.view(), node);
         if (relation == null) {
             for (var table : tablesWith(node)) {
-                lock(table);
-                lockReferenced(table, node);
+                add(table);
+                addReferenced(table, node);
             }
             return;
         }
-        lock(relation);
+        add(relation);
         var parent = InheritanceTree.partitionedParent(ddl.view(), relation);
         if (parent != null && isWhole(node, relation) && parents.add(parent.oid())) {
-            lock(parent);
-            PartitionDdl.defaultPartition(ddl.view(), parent).ifPresent(this::lock);
+            add(parent);
+            PartitionDdl.defaultPartition(ddl.view(), parent).ifPresent(this::add);
         }
     }
 
-    /// Locks the table whose writers a foreign key affects. A partition's copy of its parent's key
+    /// Adds the table whose writers a foreign key affects. A partition's copy of its parent's key
     /// affects no further writers.
-    private void lockReferenced(Relation table, ObjectAddress part) {
+    private void addReferenced(Relation table, ObjectAddress part) {
         for (var key : table.constraints()) {
             var foreign = key.oid() == part.object() ? key.foreign() : null;
             var referenced = foreign == null ? null : ddl.view().relation(foreign.table());
             if (referenced != null
                     && (table.inheritance().parentPart(key.oid()) == 0
                             || InheritanceTree.isForReferencedPartition(table, key))) {
-                lock(referenced);
+                add(referenced);
             }
         }
     }
@@ -120,16 +140,14 @@ final class RemovalLocks {
         return Stream.of(constraints, triggers, defaults, policies).flatMap(part -> part);
     }
 
-    private void lockWithPartitions(Relation table) {
-        lock(table);
+    private void addWithPartitions(Relation table) {
+        add(table);
         if (table.isPartitioned()) {
-            InheritanceTree.withAllDescendants(ddl.view(), table).forEach(this::lock);
+            InheritanceTree.withAllDescendants(ddl.view(), table).forEach(this::add);
         }
     }
 
-    private void lock(Relation relation) {
-        if (locked.add(relation.oid())) {
-            ddl.lock(relation, mode);
-        }
+    private void add(Relation relation) {
+        pending.putIfAbsent(relation.oid(), relation);
     }
 }
