@@ -1,7 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -9,7 +7,9 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.system.ObjectDependencies;
 
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Stream;
 
