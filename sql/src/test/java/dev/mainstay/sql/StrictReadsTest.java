@@ -9,12 +9,14 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-import java.util.List;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import java.util.List;
 
 /// A statement sees what another node has acknowledged before it, although its own node lags.
 class StrictReadsTest {
@@ -71,6 +73,11 @@ class StrictReadsTest {
         return List.of(
                 new Case(SET, "select value()", "1"),
                 new Case(SET, "values (value())", "1"),
+                new Case(
+                        "begin isolation level repeatable read; select 1",
+                        "create table newer (a int)",
+                        "insert into newer values (1)",
+                        "INSERT 0 1"),
                 new Case(SET, "select 1::low", "1"),
                 new Case(SET, "call p(0)", "1"),
                 new Case(SET, "do 'begin assert value() = 1; end'", "DO"),

@@ -7,11 +7,13 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog for one DDL statement, within its transaction. [#view] shows each change at
 /// once; the session's later statements see the changes after `Transaction.nextCommand`.
@@ -111,12 +113,11 @@ public final class CatalogEditor {
     private void lock(Key key, RowLockMode strength) {
         transaction.lock(stored(key), strength, LockWait.BLOCK);
         var newest = transaction.getNewest(stored(key));
-        if (newest != null && newest.revision() == 0) {
-            return;
-        }
-        var seen = transaction.getCommitted(stored(key));
+        boolean isOwn = newest != null && newest.revision() == 0;
+        var seen = isOwn ? null : transaction.getCommitted(stored(key));
         boolean isUnchanged =
-                (seen == null ? newest == null : seen.isSame(newest)) && isAsInSnapshot(key);
+                (isOwn || (seen == null ? newest == null : seen.isSame(newest)))
+                        && isAsInSnapshot(key);
         if (!isUnchanged && !isDeletedHere(key)) {
             throw new CatalogChangedException();
         }

@@ -54,16 +54,20 @@ public final class NewestCatalog {
         return objects;
     }
 
-    /// Returns whether a table's rows were copied to new storage. After TRUNCATE the storage is new
-    /// too, but the format of the rows and of their keys is the same.
+    /// Returns whether a table's rows may have been copied to new storage. After TRUNCATE the
+    /// storage is new too, but the format of the rows and of their keys is the same.
     public static boolean isRewritten(Relation old, Relation table) {
-        return old.storage() != table.storage() && !rowFormat(old).equals(rowFormat(table));
+        // Two changes may have added a primary key and dropped it again.
+        boolean mayHideKey = table.rowIndex() == null && table.version() > old.version() + 1;
+        return old.storage() != table.storage()
+                && (mayHideKey || !rowFormat(old).equals(rowFormat(table)));
     }
 
     private static List<Object> rowFormat(Relation table) {
+        var key = table.rowIndex();
         return List.of(
                 table.columns().stream().map(one -> List.of(one.type(), one.typmod())).toList(),
-                table.indexes().stream().filter(Index::holdsRows).map(Index::parts).toList());
+                key == null ? List.of() : List.of(key.oid(), key.parts()));
     }
 
     /// Returns whether any table of a catalog was rewritten after the snapshot.

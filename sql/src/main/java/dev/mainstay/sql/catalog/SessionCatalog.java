@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -57,6 +58,9 @@ public final class SessionCatalog {
     private record Sources(long seen, long newest, long change, Set<Integer> adopted) {}
 
     private @Nullable Merged merged;
+
+    /// The last transaction for which [#noteDdlAfterSnapshot] was called.
+    private @Nullable Transaction withNewerDdl;
 
     /// The last result of [#past].
     private @Nullable CatalogSnapshot past;
@@ -111,19 +115,49 @@ public final class SessionCatalog {
         if (seesOwnChanges && newest.epoch() <= committed(transaction).epoch()) {
             return seen;
         }
-        var adopted = transaction.tables().adopted();
         var sources =
                 new Sources(
-                        seen.epoch(), newest.epoch(), change == null ? 0 : change.number, adopted);
+                        seen.epoch(),
+                        newest.epoch(),
+                        change == null ? 0 : change.number,
+                        transaction.tables().adopted());
         var known = merged;
         if (known == null || !known.sources.equals(sources)) {
             var written = change == null ? newest : withLastWrites(transaction, newest);
-            var objects = NewestCatalog.adjustments(seen, written, adopted);
+            boolean isAhead = change != null && transaction.equals(withNewerDdl);
+            var ofRows = isAhead ? withoutNewerTables(transaction, seen, newest) : seen;
+            var objects =
+                    NewestCatalog.adjustments(ofRows, written, transaction.tables().adopted());
             var both = written.with(objects.keySet(), objects::get, newEpoch());
-            known = new Merged(sources, both.over(seen, written));
+            // Own objects may refer to others that the snapshot lacks.
+            known = new Merged(sources, both.over(isAhead ? written : seen, written));
             merged = known;
         }
         return known.snapshot;
+    }
+
+    /// Records that a transaction changes objects that are newer than its fixed snapshot.
+    public void noteDdlAfterSnapshot(Transaction transaction) {
+        withNewerDdl = transaction;
+    }
+
+    /// Returns a catalog that describes the snapshot's rows. A table that the transaction has
+    /// altered after another one did has the snapshot's descriptor there, and is adopted.
+    private CatalogSnapshot withoutNewerTables(
+            Transaction transaction, CatalogSnapshot seen, CatalogSnapshot newest) {
+        var committed = committed(transaction);
+        var keys = new ArrayList<Key>();
+        for (var key : touched) {
+            if (seen.object(key) instanceof Relation table
+                    && newest.object(key) instanceof Relation base
+                    && table.storage() == base.storage()
+                    && !base.equals(committed.object(key))
+                    && transaction.tables().hasWritten(stored(transaction, key))) {
+                keys.add(key);
+                transaction.tables().adopt(table.oid());
+            }
+        }
+        return seen.with(keys, committed::object, newEpoch());
     }
 
     /// Adds the transaction's changes, also those that functions within the statement have made.

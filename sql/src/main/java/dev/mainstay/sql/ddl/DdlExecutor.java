@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Transaction;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,12 @@ public final class DdlExecutor {
     /// Runs a statement, whose changes later statements of the transaction see. Returns the number
     /// of rows that it wrote from a query, as CREATE TABLE AS does, or -1.
     public static long run(Statement statement, BoundParameters parameters, DdlContext context) {
+        boolean runsQuery =
+                statement instanceof TableStmt.CreateTableAsStmt
+                        || statement instanceof TableStmt.RefreshMatViewStmt;
         return run(
                 context,
+                runsQuery,
                 ddl ->
                         switch (statement) {
                             case TableStmt.CreateTableAsStmt create ->
@@ -74,9 +79,48 @@ public final class DdlExecutor {
 
     /// Runs work on the catalog, and restarts it if concurrent DDL got in between.
     static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
+        return run(context, false, work);
+    }
+
+    /// DDL changes the newest definitions at every isolation level. So if a fixed snapshot is out
+    /// of date, the work runs under a snapshot of its own.
+    ///
+    /// @param runsQuery whether the work stores a query's rows, which must be those of the snapshot
+    private static long run(
+            DdlContext context, boolean runsQuery, ToLongFunction<DdlStatement> work) {
+        var transaction = context.transaction();
+        try {
+            return attempt(context, transaction.tables().isSnapshotReplaceable(), work);
+        } catch (CatalogChangedException _) {
+            if (runsQuery) {
+                throw new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access due to concurrent update");
+            }
+        }
+        context.catalog().noteDdlAfterSnapshot(transaction);
+        long rows =
+                transaction
+                        .snapshots()
+                        .current()
+                        .call(() -> {
+                            takeSnapshot(transaction);
+                            return attempt(context, true, work);
+                        });
+        transaction.nextCommand();
+        return rows;
+    }
+
+    private static void takeSnapshot(Transaction transaction) {
+        transaction.tables().deferSnapshot();
+        transaction.beginStatement(true);
+    }
+
+    /// @param mayRestart whether to go on with a new snapshot after a [CatalogChangedException]
+    private static long attempt(
+            DdlContext context, boolean mayRestart, ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         int mark = transaction.mark();
-        boolean mayRestart = transaction.tables().isSnapshotReplaceable();
         var failedRebuilds = new HashMap<Integer, String>();
         while (true) {
             var path = context.env().catalog();
@@ -101,15 +145,13 @@ public final class DdlExecutor {
             } catch (FunctionIndexes.RebuildFailure e) {
                 transaction.restartAt(mark);
                 failedRebuilds.put(e.index, String.valueOf(e.getMessage()));
-            } catch (CatalogChangedException _) {
+            } catch (CatalogChangedException e) {
                 transaction.restartAt(mark);
                 if (!mayRestart) {
-                    throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
-                            "could not serialize access due to concurrent update");
+                    transaction.release(mark);
+                    throw e;
                 }
-                transaction.tables().deferSnapshot();
-                transaction.beginStatement(true);
+                takeSnapshot(transaction);
             }
         }
     }

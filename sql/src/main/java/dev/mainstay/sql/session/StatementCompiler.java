@@ -120,6 +120,11 @@ final class StatementCompiler {
                 throw e;
             }
             long epoch = context.view().epoch();
+            if (context.block.isSnapshotFixed()) {
+                // This node may not have applied the commit that has created the missing object.
+                var transaction = context.transaction();
+                transaction.store().open(transaction.recency()).close();
+            }
             keepSnapshotAfterWait();
             if (context.renewView() && epoch != context.view().epoch()) {
                 return null;

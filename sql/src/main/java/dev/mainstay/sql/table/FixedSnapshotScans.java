@@ -1,6 +1,9 @@
 package dev.mainstay.sql.table;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.catalog.CatalogCodec;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -17,35 +20,35 @@ import org.jspecify.annotations.Nullable;
 final class FixedSnapshotScans {
     private FixedSnapshotScans() {}
 
-    /// Adds the descriptor to the read set of SERIALIZABLE if other transactions may change the
-    /// table's rows outside the scanned ranges. That is so if writers no longer maintain the
-    /// scanned storage, or if no lock keeps such DDL away.
-    static void recordDescriptor(
+    /// Under SERIALIZABLE, makes the commit depend on the storage that a scan reads.
+    static void expectStorage(
             Relation table, Relation.@Nullable Index index, Transaction transaction) {
-        if (transaction.isolation() == Isolation.SERIALIZABLE
-                && !transaction.isReadOnly()
-                && !(transaction.tables().locksReads()
-                        && isMaintained(table, index, transaction))) {
-            var _ = transaction.get(transaction.descriptorKey(table.oid()));
+        if (transaction.isolation() == Isolation.SERIALIZABLE && !transaction.isReadOnly()) {
+            expect(table, table.storage(), transaction);
+            if (index != null && !index.holdsRows() && index.storage() != 0) {
+                expect(table, index.storage(), transaction);
+            }
         }
     }
 
-    private static boolean isMaintained(
-            Relation table, Relation.@Nullable Index index, Transaction transaction) {
-        if (transaction.tables().isCurrent(table.oid())) {
-            return true;
+    private static void expect(Relation table, int storage, Transaction transaction) {
+        boolean isBuiltIn = Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) < 0;
+        if (isBuiltIn || transaction.isPrivate(TableLayout.prefix(storage))) {
+            return;
         }
         var key = transaction.descriptorKey(table.oid());
-        var newest = decode(key, transaction.getNewest(key));
-        var seen = decode(key, transaction.getCommitted(key));
-        return newest != null
-                && newest.storage() == table.storage()
-                && (seen == null || seen.storage() == table.storage())
-                && (index == null
-                        || index.holdsRows()
-                        || newest.indexes().stream()
-                                .anyMatch(
-                                        now -> now.storage() == index.storage() && now.isValid()));
+        transaction
+                .tables()
+                .expectStorage(
+                        table.oid(),
+                        storage,
+                        newest -> has(requireNonNull(decode(key, newest)), storage));
+    }
+
+    private static boolean has(Relation table, int storage) {
+        return table.storage() == storage
+                || table.indexes().stream()
+                        .anyMatch(index -> index.storage() == storage && index.isReady());
     }
 
     /// Returns whether a table shows only the transaction's own rows, because it was created or
@@ -66,6 +69,10 @@ final class FixedSnapshotScans {
                     SqlState.T_R_SERIALIZATION_FAILURE,
                     "could not serialize access due to a rewrite of table \"%s\""
                             .formatted(table.name()));
+        }
+        if (seen != null && seen.storage() != table.storage()) {
+            // TRUNCATE has removed rows that the snapshot should show.
+            expectStorage(seen, null, transaction);
         }
         return seen == null || seen.storage() != table.storage();
     }

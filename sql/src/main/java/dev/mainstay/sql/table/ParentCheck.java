@@ -288,7 +288,7 @@ final class ParentCheck {
         if (execution.transaction().isolation() == Isolation.READ_COMMITTED) {
             return false;
         }
-        var seen = execution.catalog().ofSnapshot().relation(parent.oid());
+        var seen = execution.catalog().relation(parent.oid());
         return seen == null
                 || seen.storage() != parent.storage()
                 || !NewestCatalog.hasEntries(seen, index);

@@ -70,7 +70,7 @@ final class ScanSource {
         var table = layout.table();
         if (table.session() == 0) {
             transaction.tables().beginScan(table.oid());
-            FixedSnapshotScans.recordDescriptor(table, index, transaction);
+            FixedSnapshotScans.expectStorage(table, index, transaction);
             source.showsOnlyOwnRows = FixedSnapshotScans.showsOnlyOwnRows(table, transaction);
         }
         return source;

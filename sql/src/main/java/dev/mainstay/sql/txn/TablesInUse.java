@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /// The table locks of one transaction, and the checks that keep its snapshots consistent with them.
 /// Not thread-safe.
@@ -40,6 +41,12 @@ public final class TablesInUse {
     /// How many table locks were granted so far.
     private long grants;
 
+    /// What SERIALIZABLE has scanned, by storage number.
+    private final Map<Integer, ScannedStorage> scanned = new HashMap<>(0);
+
+    /// @param isMaintained tests whether a version of the table's descriptor has the storage
+    private record ScannedStorage(int relation, Predicate<StoredRow> isMaintained) {}
+
     /// See [#adopted()].
     private Set<Integer> adopted = Set.of();
 
@@ -65,15 +72,20 @@ public final class TablesInUse {
             return true;
         }
         if (transaction.isolation() != Isolation.READ_COMMITTED) {
-            var more = new HashSet<>(adopted);
-            more.add(relation);
-            adopted = Set.copyOf(more);
+            adopt(relation);
         }
         return false;
     }
 
-    /// Returns the tables that DDL has changed since a fixed snapshot, and whose newest rows the
-    /// transaction has locked or written.
+    /// Adds a table to [#adopted()].
+    public void adopt(int relation) {
+        var more = new HashSet<>(adopted);
+        more.add(relation);
+        adopted = Set.copyOf(more);
+    }
+
+    /// Returns the tables that DDL has changed since a fixed snapshot, and which the transaction
+    /// has altered, or whose newest rows it has locked or written.
     public Set<Integer> adopted() {
         return adopted;
     }
@@ -170,7 +182,7 @@ public final class TablesInUse {
         return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(relation);
     }
 
-    /// Returns whether a table that was read stays locked until the transaction ends.
+    /// Returns whether statements lock their tables: see [#setLocksReads].
     public boolean locksReads() {
         return locksReads;
     }
@@ -179,6 +191,28 @@ public final class TablesInUse {
     public void beginScan(int relation) {
         if (locks.modes(request(relation, 0).key()) == 0) {
             var _ = lockForReading(relation);
+        }
+    }
+
+    /// Makes the commit fail with 40001 unless writers still maintain the storage of a table or
+    /// index. Otherwise they may have changed rows outside the ranges of the read set.
+    ///
+    /// @param isMaintained tests the newest descriptor of the table
+    public void expectStorage(int relation, int storage, Predicate<StoredRow> isMaintained) {
+        scanned.putIfAbsent(storage, new ScannedStorage(relation, isMaintained));
+    }
+
+    /// Checks [#expectStorage] just before the commit, whose read set covers the time from here on.
+    /// So DDL that keeps the storage, such as a new index, fails no open transaction.
+    void checkScannedStorage() {
+        for (var one : scanned.values()) {
+            var key = transaction.descriptorKey(one.relation);
+            var record = store.record(key);
+            var newest = StoredRow.of(record);
+            if (newest == null || !one.isMaintained.test(newest)) {
+                throw ReadSet.readsChanged();
+            }
+            readSet.addRecord(key, record);
         }
     }
 
@@ -196,7 +230,7 @@ public final class TablesInUse {
     }
 
     /// Returns whether no other transaction has changed a relation since the snapshot.
-    public boolean isCurrent(int relation) {
+    private boolean isCurrent(int relation) {
         var descriptor = transaction.descriptorKey(relation);
         if (!isBehind() || transaction.hasWritten(descriptor)) {
             return true;

@@ -476,7 +476,7 @@ public final class Transaction {
         if (buffer.isEmpty() && !privateRanges.hasSent()) {
             return null;
         }
-
+        tables.checkScannedStorage();
         if (buffer.hasSpilled() || buffer.heapBytes() > COMMAND_BYTES) {
             privateRanges.sendAll(isUnlimited());
         }
