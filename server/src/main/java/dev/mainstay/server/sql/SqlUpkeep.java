@@ -20,6 +20,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.session.OpenSnapshots;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.spill.TempFile;
@@ -76,6 +77,8 @@ final class SqlUpkeep implements AutoCloseable {
         this.cluster = cluster;
         this.sessions = sessions;
         this.autoAnalyze = autoAnalyze;
+        transactions.setOldestStatement(
+                () -> OpenSnapshots.ofCluster(sessions, cluster).oldestStatementNanos());
         retained = new RetainedRanges(transactions);
         subscriptions = new SubscriptionLauncher(sessions, transactions, cluster::id);
         indexUpgrade = new IndexUpgrade(transactions, sessions, new DiscardingClient());

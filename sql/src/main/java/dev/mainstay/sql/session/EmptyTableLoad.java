@@ -7,9 +7,7 @@ import dev.mainstay.sql.txn.Isolation;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 
 /// Lets a large COPY load an empty table by the bulk path, where no other session can tell.
 ///
@@ -18,11 +16,6 @@ import java.util.Map;
 /// that follows at once. If another transaction has written the table or may yet do so by its old
 /// descriptor, the rows are inserted into the table's own storage instead.
 final class EmptyTableLoad {
-
-    /// Asks a member for the databases in which it has writers with a fixed snapshot.
-    static final String REQUEST = "fixed snapshots";
-
-    private static final String DATABASE = "database";
 
     private final SessionContext context;
 
@@ -53,45 +46,19 @@ final class EmptyTableLoad {
     /// Returns the storage to load, or null if the COPY must write the table's own.
     Engine.@Nullable NewStorage begin(
             Relation table, List<Integer> columns, @Nullable Expression where) {
-        return isOfThisDatabase(fixedSnapshots(context.node))
+        return OpenSnapshots.ofNode(context.node).hasFixed(context.databaseOid)
                 ? null
                 : context.engine().newStorage(table, columns, where, context.work());
     }
 
-    /// Makes the loaded rows those of the table.
+    /// Makes the loaded rows those of the table. A transaction with a fixed snapshot prevents the
+    /// swap, because it would get 40001 if it wrote a table whose storage is newer than its
+    /// snapshot.
     void finish(Engine.NewStorage storage) {
-        if (hasFixedSnapshotOnAnyMember()
+        var open = OpenSnapshots.ofCluster(context.node, context.engineServices.cluster());
+        if (open.hasFixed(context.databaseOid)
                 || !storage.tryInstall(() -> context.beginStatement(true))) {
             storage.insertRows();
         }
-    }
-
-    /// Such a transaction would fail with 40001 if it wrote a table whose storage is newer than its
-    /// snapshot.
-    private boolean hasFixedSnapshotOnAnyMember() {
-        var request = REQUEST.getBytes(StandardCharsets.UTF_8);
-        return context.engineServices.cluster().askSessions(request).values().stream()
-                        .anyMatch(reply ->
-                                reply.length > 0 && isOfThisDatabase(MemberRows.decode(reply)))
-                || isOfThisDatabase(fixedSnapshots(context.node));
-    }
-
-    private boolean isOfThisDatabase(List<Map<String, @Nullable Object>> rows) {
-        return rows.stream()
-                .anyMatch(row ->
-                        row.get(DATABASE) instanceof Integer oid && oid == context.databaseOid);
-    }
-
-    /// Answers [#REQUEST]. Any thread.
-    static List<Map<String, @Nullable Object>> fixedSnapshots(Sessions sessions) {
-        return sessions.open().stream()
-                .filter(session -> {
-                    var transaction = session.context().block.begun();
-                    return transaction != null
-                            && transaction.isolation() != Isolation.READ_COMMITTED
-                            && !transaction.isReadOnly();
-                })
-                .map(session -> Map.<String, @Nullable Object>of(DATABASE, session.databaseOid()))
-                .toList();
     }
 }

@@ -164,7 +164,7 @@ final class SessionViews implements ServerRows {
             case "pg_stat_statements" -> sessions.statements.shortRows();
             case LoadHistory.REQUEST -> sessions.load().rows();
             case ProgressViews.REQUEST -> ProgressViews.tasks(sessions);
-            case EmptyTableLoad.REQUEST -> EmptyTableLoad.fixedSnapshots(sessions);
+            case OpenSnapshots.REQUEST -> OpenSnapshots.rows(sessions);
             case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
             default ->
                     SubscriptionSignals.isRequest(question)

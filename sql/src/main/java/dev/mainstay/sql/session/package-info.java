@@ -25,8 +25,9 @@
 ///   [SubscriptionStatus], [SubscriptionSignals].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
 ///   [SnapshotEviction], [LsnTimeline].
-/// - Monitoring: [SessionViews], [ProgressViews], [LockView], [JobView], [SessionActivity],
-///   [StatementTimes], [DatabaseCounters], [CopyProgress], [MemberRows], [AuditedChange].
+/// - Monitoring: [SessionViews], [OpenSnapshots], [ProgressViews], [LockView], [JobView],
+///   [SessionActivity], [StatementTimes], [DatabaseCounters], [CopyProgress], [MemberRows],
+///   [AuditedChange].
 @NullMarked
 package dev.mainstay.sql.session;
 

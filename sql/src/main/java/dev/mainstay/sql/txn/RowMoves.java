@@ -237,12 +237,22 @@ public final class RowMoves {
                 .array();
     }
 
+    private static KeyCursor markers(Transaction transaction) {
+        byte[] end = {Keyspace.CATALOG, MOVED + 1};
+        return transaction.scan(key(new byte[0]), end, false);
+    }
+
+    static boolean hasMarkers(Transaction transaction) {
+        try (var markers = markers(transaction)) {
+            return markers.next();
+        }
+    }
+
     /// Deletes a batch of the markers that are no newer than `revision`. Returns whether more may
     /// be left.
     static boolean forget(Transaction transaction, long revision) {
         int count = 0;
-        byte[] end = {Keyspace.CATALOG, MOVED + 1};
-        try (var notes = transaction.scan(key(new byte[0]), end, false)) {
+        try (var notes = markers(transaction)) {
             while (count < PIECE && notes.next()) {
                 if (notes.revision() <= revision) {
                     transaction.delete(notes.key());

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// Begins and ends the transactions of one node, on top of a [ReplicatedStore]. Also owns what
 /// these transactions share: locks, exported snapshots and counters. Thread-safe.
@@ -41,11 +42,7 @@ public final class TransactionManager {
     /// For each counter, the unused rest of the block reserved through the log. Guarded by itself.
     private final Map<Key, Block> blocks = new HashMap<>();
 
-    /// When [RowMoves] markers are deleted next, and up to which revision. Used only by
-    /// [#deleteGarbage].
-    private long movesDue = System.nanoTime();
-
-    private long movesUntil;
+    private final MoveCleanup moves;
 
     private record Block(long next, long end, long size) {}
 
@@ -59,6 +56,7 @@ public final class TransactionManager {
         this.store = store;
         owners = new LocalLockOwners(store, heapLimit / 4);
         locks = owners.locks();
+        moves = new MoveCleanup(store, MOVES_PAUSE_NANOS);
         attempts = new IdempotentAttempts(store);
         leaderSnapshots = new LeaderSnapshots(store);
         asyncCommits = new AsyncCommits(store, ids);
@@ -105,7 +103,7 @@ public final class TransactionManager {
         try {
             transaction.beginStatement(false);
             DeadRanges.abandon(transaction, id -> !ids.isOpen(id) && !locks.isForeign(id));
-            boolean hasMoreMoves = forgetMoves(transaction);
+            boolean hasMoreMoves = moves.deleteBatch(transaction);
             commit(transaction);
             attempts.forgetOld();
             return DeadRanges.deleteBatch(store) || hasMoreMoves;
@@ -115,20 +113,10 @@ public final class TransactionManager {
         }
     }
 
-    /// Deletes old [RowMoves] markers. Each marker stays for at least one whole interval. Returns
-    /// whether more may be due.
-    private boolean forgetMoves(Transaction transaction) {
-        long now = System.nanoTime();
-        if (now - movesDue >= 0) {
-            if (RowMoves.forget(transaction, movesUntil)) {
-                return true;
-            }
-            movesDue = now + MOVES_PAUSE_NANOS;
-            try (var view = store.open()) {
-                movesUntil = view.position().revision();
-            }
-        }
-        return false;
+    /// Sets how [#deleteGarbage] learns the age of the oldest snapshot of READ COMMITTED in the
+    /// cluster, which is 0 if there is none.
+    public void setOldestStatement(LongSupplier ageNanos) {
+        moves.setOldestStatement(ageNanos);
     }
 
     /// Begins an attempt of a transaction that the client may have sent before under the same

@@ -9,7 +9,7 @@
 ///   [PastState], [PointInTime], [LargeObjectDescriptors].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
-///   [SpilledEffects], [BufferedEffects], [BeforeImages], [ReusedKeys].
+///   [SpilledEffects], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
 /// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
 ///   [TablesInUse], [SessionLocks], [SlotLock], [RowLockMode], [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The

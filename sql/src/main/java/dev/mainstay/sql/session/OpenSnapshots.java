@@ -1,0 +1,82 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.txn.Isolation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// The open transactions that may still write, with the ages of their snapshots, as of one moment.
+public final class OpenSnapshots {
+
+    static final String REQUEST = "open snapshots";
+
+    private static final String DATABASE = "database";
+    private static final String IS_FIXED = "is_fixed";
+    private static final String AGE_NANOS = "age_nanos";
+
+    private final List<Map<String, @Nullable Object>> rows;
+
+    private OpenSnapshots(List<Map<String, @Nullable Object>> rows) {
+        this.rows = rows;
+    }
+
+    static OpenSnapshots ofNode(Sessions sessions) {
+        return new OpenSnapshots(rows(sessions));
+    }
+
+    /// Asks all members, and does without those that do not answer within a second.
+    public static OpenSnapshots ofCluster(Sessions sessions, Cluster cluster) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var reply : cluster.askSessions(REQUEST.getBytes(StandardCharsets.UTF_8)).values()) {
+            rows.addAll(reply.length == 0 ? List.of() : MemberRows.decode(reply));
+        }
+        rows.addAll(rows(sessions));
+        return new OpenSnapshots(rows);
+    }
+
+    /// Answers [#REQUEST]. Any thread.
+    static List<Map<String, @Nullable Object>> rows(Sessions sessions) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var session : sessions.open()) {
+            var transaction = session.context().block.begun();
+            if (transaction != null && !transaction.isReadOnly()) {
+                rows.add(
+                        Map.of(
+                                DATABASE, session.databaseOid(),
+                                IS_FIXED, transaction.isolation() != Isolation.READ_COMMITTED,
+                                AGE_NANOS, transaction.snapshots().ageNanos()));
+            }
+        }
+        return rows;
+    }
+
+    /// Returns whether a REPEATABLE READ or SERIALIZABLE transaction is open in a database.
+    boolean hasFixed(int databaseOid) {
+        for (Map<String, @Nullable Object> row : rows) {
+            if (isFixed(row) && row.get(DATABASE) instanceof Integer oid && oid == databaseOid) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Returns the age of the oldest snapshot of READ COMMITTED, or 0 if there is none.
+    public long oldestStatementNanos() {
+        long oldest = 0;
+        for (Map<String, @Nullable Object> row : rows) {
+            if (!isFixed(row) && row.get(AGE_NANOS) instanceof Long age) {
+                oldest = Math.max(oldest, age);
+            }
+        }
+        return oldest;
+    }
+
+    private static boolean isFixed(Map<String, @Nullable Object> row) {
+        return row.get(IS_FIXED) instanceof Boolean isFixed && isFixed;
+    }
+}
