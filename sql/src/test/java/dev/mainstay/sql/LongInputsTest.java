@@ -23,13 +23,17 @@ class LongInputsTest {
         var answer =
                 session.ask(
                         """
-                        create table t as select repeat('a', 4000000) s, repeat('a', 2000000) || 'b' part;
-                        create table marks as select 'a' || repeat(U&'\\0301\\0316', 1000000) m;
-                        create collation normalizing (provider = icu, locale = 'und-u-kk-true');
-                        create function doubled(v jsonb) returns jsonb language plpgsql as $$ begin
-                          for i in 1..60 loop v := jsonb_build_array(v, v); end loop;
-                          return v;
-                        end $$\
+                                create table t as select repeat('a', 4000000) s, repeat('a', 2000000) || 'b' part;
+                                create table marks as select 'a' || repeat(U&'\\0301\\0316', 1000000) m;
+                                create collation normalizing
+                          (provider = icu, locale = 'und-u-kk-true', deterministic = false);
+                        create collation identical
+                          (provider = icu, locale = 'und-u-ks-identic', deterministic = false);
+                        select normalize('a') < 'b' collate normalizing;
+                                create function doubled(v jsonb) returns jsonb language plpgsql as $$ begin
+                                  for i in 1..60 loop v := jsonb_build_array(v, v); end loop;
+                                  return v;
+                                end $$\
                         """);
         assertThat(answer).doesNotContain("!");
     }
@@ -70,6 +74,9 @@ class LongInputsTest {
                 "doubled('1') @> doubled('1')",
                 "jsonb_hash(doubled('1'))",
                 "normalize(m) from marks",
+                "hashtext(m collate normalizing) from marks",
+                "hashtext(m collate identical) from marks",
+                "hashtext(repeat(U&'\\0F71', 1000000) collate identical)",
                 "m || 'a' < m || 'b' collate normalizing from marks",
                 "gcd(7 ^ 150000::numeric, 3 ^ 270000::numeric)"
             })

@@ -6,6 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Do programs made for PostgreSQL print the same when they talk to Mainstay?
 ///
@@ -98,6 +100,27 @@ class SqlProgramsTest {
 
         assertThat(expected).contains("CREATE TABLE shop.customers");
         assertThat(dump(port)).isEqualTo(expected);
+    }
+
+    /// `-Dextremes.seed=N` draws other values and indexes.
+    @Test
+    void extremeValuesOfEveryType_endNoNode_andSurviveADumpAndARestart()
+            throws IOException, SQLException {
+        var node = mainstay;
+        assumeTrue(node != null, "left out: the server cannot be restarted");
+        new ExtremeValues(Objects.requireNonNull(node), Long.getLong("extremes.seed", 1), false)
+                .run();
+    }
+
+    @Test
+    @Tag("long")
+    void longerExtremeValues_inEveryKindOfIndex_endNoneOfThreeNodes()
+            throws IOException, SQLException {
+        long seed = Long.getLong("extremes.seed", System.nanoTime());
+        System.out.println("-Dextremes.seed=" + seed);
+        try (var cluster = MainstayCluster.startCalm(3)) {
+            new ExtremeValues(cluster, seed, true).run();
+        }
     }
 
     @ParameterizedTest

@@ -12,9 +12,11 @@ import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
 
 /// Converts between oids and names for the reg* types, in one view of the catalog. Unqualified
 /// names are looked up in the search path.
@@ -56,13 +58,11 @@ public final class RegTypeNames implements ObjectNames {
                     case Oids.REGTYPE -> type(id);
                     case Oids.REGNAMESPACE -> {
                         var namespace = catalog.namespace(id);
-                        yield namespace == null
-                                ? "" + id
-                                : IdentifierQuoting.quote(namespace.name());
+                        yield namespace == null ? null : IdentifierQuoting.quote(namespace.name());
                     }
                     case Oids.REGROLE -> {
                         var role = catalog.role(id);
-                        yield role == null ? "" + id : IdentifierQuoting.quote(role.name());
+                        yield role == null ? null : IdentifierQuoting.quote(role.name());
                     }
                     case Oids.REGCOLLATION -> CollationCatalog.of(catalog).name(id);
                     case Oids.REGPROC, Oids.REGPROCEDURE -> function(id, type == Oids.REGPROC);

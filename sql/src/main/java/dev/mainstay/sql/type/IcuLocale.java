@@ -2,6 +2,7 @@ package dev.mainstay.sql.type;
 
 import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.text.Collator;
+import com.ibm.icu.text.Normalizer2;
 import com.ibm.icu.text.RawCollationKey;
 import com.ibm.icu.util.ULocale;
 
@@ -20,6 +21,9 @@ public final class IcuLocale {
 
     /// A frozen collator takes a lock for each call, so the threads spread over several.
     private static final int STRIPES = 16;
+
+    /// ICU takes quadratic time for a run of combining marks, which matters beyond this length.
+    private static final int MARKS_MAX = 1_000;
 
     private final ULocale locale;
     private final Collator[] collators = new Collator[STRIPES];
@@ -59,8 +63,36 @@ public final class IcuLocale {
 
     byte[] sortKey(String text) {
         reserve(text);
+        if (hasLongRunOfMarks(text)) {
+            rehearseSortKey(text);
+        }
         var key = collator().getRawCollationKey(text, new RawCollationKey(2 * text.length() + 8));
         return Arrays.copyOf(key.bytes, key.size);
+    }
+
+    private static boolean hasLongRunOfMarks(String text) {
+        int run = 0;
+        for (int at = 0; text.length() > MARKS_MAX && at < text.length() && run <= MARKS_MAX; ) {
+            int c = text.codePointAt(at);
+            int type = Character.getType(c);
+            run =
+                    type == Character.NON_SPACING_MARK || type == Character.COMBINING_SPACING_MARK
+                            ? run + 1
+                            : 0;
+            at += Character.charCount(c);
+        }
+        return run > MARKS_MAX;
+    }
+
+    /// Does the work of a sort key once in a way that can be interrupted. ICU makes a key only from
+    /// a `String`, so a statement that gets past this method overruns its timeout by no more than
+    /// the time that it has already taken.
+    private void rehearseSortKey(String text) {
+        // The ignorable character keeps ICU from skipping the texts as a common prefix.
+        var _ = compare("\1" + text, text);
+        if (collator().getStrength() == Collator.IDENTICAL) {
+            var _ = Normalizer2.getNFDInstance().normalize(CheckedChars.of(text));
+        }
     }
 
     public String upper(String text) {
