@@ -11,6 +11,8 @@ import dev.mainstay.sql.plan.tree.PlanTree;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +22,12 @@ import java.util.Map;
 ///
 /// @param modes the lock mode of each partition that the generic plan has
 record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis statement) {
+
+    /// Returns null if there is no such partition.
+    static @Nullable PartitionLocks of(
+            Map<Integer, Integer> modes, PlannedStatement.Analysis statement) {
+        return modes.isEmpty() ? null : new PartitionLocks(Map.copyOf(modes), statement);
+    }
 
     /// Takes the locks. Returns false if the statement must be planned again. The execution's `Env`
     /// has the catalog for that then.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.analyze.VariableResolver;
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.tree.OpenRelations;
@@ -53,7 +54,11 @@ record PlannedStatement(
         implements Prepared {
 
     /// What is needed to analyze a statement again.
-    record Analysis(StatementSource source, @Nullable VariableResolver variables) {}
+    record Analysis(StatementSource source, @Nullable VariableResolver variables) {
+        PreparableStmt statement() {
+            return (PreparableStmt) source.statement();
+        }
+    }
 
     private static final long LIFETIME = TimeUnit.MINUTES.toNanos(1);
     private static final Plan NOTHING = new Plan.Result(List.of(), null, new Plan.Cost(0, 0, 0, 0));

@@ -101,7 +101,6 @@ final class StatementPlanner {
             Set<Integer> schemas,
             Env env,
             boolean readsPast) {
-        var statement = (PreparableStmt) analysis.source().statement();
         var catalog = env.catalog();
         var columns = columns(query, catalog);
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
@@ -131,12 +130,10 @@ final class StatementPlanner {
                     List.copyOf(accesses),
                     StatementLocks.of(accesses, catalog)
                             .and(StatementLocks.of(context.children, catalog)),
-                    context.prunable.isEmpty()
-                            ? null
-                            : new PartitionLocks(context.prunable, analysis),
+                    PartitionLocks.of(context.prunable, analysis),
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
-                    StrictReadExemptions.needed(statement, query, plan, catalog),
+                    StrictReadExemptions.needed(analysis.statement(), query, plan, catalog),
                     policies.choices(),
                     System.nanoTime(),
                     System.nanoTime() - start,
