@@ -234,7 +234,7 @@ public final class IndexValidation implements AutoCloseable {
                     if (records == null) {
                         checkStored(stored.key(), record, entries);
                     } else if (EntryRecords.isFirstChunk(record, VersionRecords.SQL_HEADER)) {
-                        checkRecord(EntryRecords.rowKey(storage, stored.key()), records);
+                        checkHasRow(EntryRecords.rowKey(storage, stored.key()));
                     }
                 }
             }
@@ -283,6 +283,14 @@ public final class IndexValidation implements AutoCloseable {
                             : record != null && revision(record) == revision(row);
             if (!isRight) {
                 add(new Repair(key, null, false, key, row == null ? 0 : revision(row)));
+            }
+        }
+
+        /// Queues the removal of the record of a row that came and went between the snapshots. The
+        /// comparison of the rows has dealt with every other row.
+        private void checkHasRow(byte[] key) {
+            if (now.record(key) == null) {
+                add(new Repair(key, null, false, key, 0));
             }
         }
 
