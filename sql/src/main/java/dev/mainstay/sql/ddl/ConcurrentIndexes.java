@@ -170,6 +170,10 @@ public final class ConcurrentIndexes {
             new Reindex(ddl).run(table, List.of(index));
             return 0;
         }
+        return storeCopy(table, index, ddl);
+    }
+
+    private static int storeCopy(Relation table, Relation.Index index, DdlStatement ddl) {
         int copyOid = ddl.newOid();
         var copy = new IndexDraft(IndexDraft.updated(index, ddl));
         copy.name = freeName(ddl, table, index, "ccnew");
@@ -180,7 +184,7 @@ public final class ConcurrentIndexes {
         var draft = new RelationDraft(table);
         draft.add(copy.as(copyOid));
         for (var used : table.references()) {
-            if (used.dependent() == oid) {
+            if (used.dependent() == index.oid()) {
                 draft.references.add(
                         new Relation.Reference(
                                 copyOid, used.catalog(), used.object(), used.column()));
