@@ -107,43 +107,47 @@ final class PagilaClient implements Runnable {
                             "update rental set staff_id = 3 - least(staff_id, 2) where rental_id ="
                                     + " ?",
                             rental);
-            case 4 -> {
-                int item = 100_000 + number;
-                run(
-                        session,
-                        "insert into inventory (inventory_id, film_id, store_id) values (?, ?, 1)",
-                        item,
-                        film);
-                run(session, "delete from inventory where inventory_id = ?", item);
-            }
-            case 5 -> {
-                run(
-                        session,
-                        "update film set rating = 'R', release_year = 2000 + ? where film_id = ?",
-                        customer,
-                        film);
-                run(
-                        session,
-                        "insert into film_actor (actor_id, film_id) values (?, ?) on conflict"
-                                + " (actor_id, film_id) do update set last_update = now()",
-                        customer,
-                        film);
-            }
+            case 4 -> addAndRemoveStock(session, film);
+            case 5 -> editFilm(session, film, 1 + random.nextInt(20));
             case 6 ->
                     run(
                             session,
                             "update payment set staff_id = 3 - least(staff_id, 2) where payment_id"
-                                + " = ? and "
+                                    + " = ? and "
                                     + IS_OURS,
                             FIRST_PAYMENT + random.nextInt(50));
             default ->
                     run(
                             session,
                             "select sum(amount) from payment join rental using (rental_id) where"
-                                + " payment.customer_id = ? and "
+                                    + " payment.customer_id = ? and "
                                     + IS_OURS,
                             customer);
         }
+    }
+
+    private void addAndRemoveStock(Connection session, int film) throws SQLException {
+        int item = 100_000 + number;
+        run(
+                session,
+                "insert into inventory (inventory_id, film_id, store_id) values (?, ?, 1)",
+                item,
+                film);
+        run(session, "delete from inventory where inventory_id = ?", item);
+    }
+
+    private static void editFilm(Connection session, int film, int actor) throws SQLException {
+        run(
+                session,
+                "update film set rating = 'R', release_year = 2000 + ? where film_id = ?",
+                actor,
+                film);
+        run(
+                session,
+                "insert into film_actor (actor_id, film_id) values (?, ?) on conflict"
+                        + " (actor_id, film_id) do update set last_update = now()",
+                actor,
+                film);
     }
 
     private void pay(Connection session, int customer, int rental) throws SQLException {

@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
@@ -50,8 +49,6 @@ final class DomainValidation {
     }
 
     private void validate(UnaryOperator<Expr> condition, SqlState state, String found) {
-        // An open transaction may be adding a column of the domain, with values.
-        ddl.locks.lockExclusively(domain);
         var users = new RowTypeUsers(ddl, domain.oid());
         for (var table : ddl.view().relationsUsingType(domain.oid())) {
             for (var column : table.columns()) {
@@ -74,6 +71,9 @@ final class DomainValidation {
                 }
             }
         }
+        // An open transaction may be adding a column of the domain, with values. The domain is
+        // locked after the tables, as by ALTER TABLE.
+        ddl.locks.lockExclusively(domain);
     }
 
     /// Refuses, as PostgreSQL does, a column that holds the domain within an array or a row.
