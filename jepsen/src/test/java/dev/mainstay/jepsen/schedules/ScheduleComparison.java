@@ -35,8 +35,6 @@ final class ScheduleComparison {
     private final List<ScheduleStep> remaining;
     private final Map<Character, ScheduleStep> latestSteps = new HashMap<>();
     private final SerialHistory history = new SerialHistory();
-    private final OutdatedCatalogs catalogs = new OutdatedCatalogs();
-    private final ForeignKeyLocks foreignKeys = new ForeignKeyLocks();
     private final StringBuilder transcript = new StringBuilder();
 
     private final Map<Character, Integer> stepNumbers = new HashMap<>();
@@ -47,6 +45,9 @@ final class ScheduleComparison {
 
     /// The sessions that have released a savepoint in their current transaction.
     private final Set<Character> hasReleased = new HashSet<>();
+
+    /// The sessions that have begun a transaction above READ COMMITTED.
+    private final Set<Character> withFixedSnapshot = new HashSet<>();
 
     private int comparedSteps;
 
@@ -112,8 +113,9 @@ final class ScheduleComparison {
             stepNumbers.merge(step.session(), 1, Integer::sum);
             comparedSteps++;
             history.started(step);
-            catalogs.started(step);
-            foreignKeys.started(step);
+            if (step.text().matches("begin .*(repeatable read|serializable)")) {
+                withFixedSnapshot.add(step.session());
+            }
             if (step.text().startsWith("release")) {
                 hasReleased.add(step.session());
             } else if (step.endsTransaction()) {
@@ -156,11 +158,6 @@ final class ScheduleComparison {
             }
         });
         history.noteCommits(actual);
-        catalogs.noteCommits(actual);
-        if (actual.keySet().stream().anyMatch(catalogs::isOutdated)) {
-            // The older catalog may change what a statement writes or locks, which shows later.
-            earlierChoice = Optional.of(Accepted.CATALOG_OF_SNAPSHOT);
-        }
         var verdict = differing.isEmpty() ? Accepted.EQUAL : judge(differing, expected, actual);
         if (verdict instanceof Finding && mayDiffer() && !isBroken(actual)) {
             var reason = explainWaitOfPostgres(differing, reference, actual);
@@ -279,6 +276,9 @@ final class ScheduleComparison {
         for (char session : differing) {
             var one = outcomeOf(session, expected);
             var other = outcomeOf(session, actual);
+            if (isRefusedAtReadCommitted(session, other)) {
+                return Optional.empty();
+            }
             if (history.mayFailSerialization(session) && other.isError("40001")) {
                 return Optional.of(Accepted.STRICTER_SERIALIZABLE);
             }
@@ -301,8 +301,8 @@ final class ScheduleComparison {
             if (one.isWaiting() && !other.isWaiting() && hasUndoneReleased(session, actual)) {
                 return Optional.of(Accepted.WAIT_FOR_RELEASED_SAVEPOINT);
             }
-            if (foreignKeys.explains(latestStep(session), other)) {
-                return Optional.of(Accepted.STRICTER_FOREIGN_KEY_LOCK);
+            if (statement.matches(".*index concurrently .*") && one.isWaiting() && !other.isError()) {
+                return Optional.of(Accepted.SHORTER_CONCURRENT_BUILD);
             }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.
             if (one.isError("40001") && one.message().contains("read/write dependencies")) {
@@ -313,6 +313,13 @@ final class ScheduleComparison {
             }
         }
         return earlierChoice;
+    }
+
+    /// At READ COMMITTED, PostgreSQL gives 40001 only for a row that has left its partition.
+    private boolean isRefusedAtReadCommitted(char session, StepOutcome outcome) {
+        return outcome.isError("40001")
+                && !withFixedSnapshot.contains(session)
+                && !outcome.message().contains("moved to another partition");
     }
 
     /// Returns whether all steps have finished.
@@ -343,6 +350,11 @@ final class ScheduleComparison {
         comparedSteps++;
         var expected = postgres.contents();
         var actual = mainstay.contents();
+        var damage = mainstay.checkIndexes();
+        if (damage.isError()) {
+            note('*', damage.toString());
+            return finding("an index differs from its table", "");
+        }
         if (expected.equals(actual)) {
             return Accepted.EQUAL;
         }

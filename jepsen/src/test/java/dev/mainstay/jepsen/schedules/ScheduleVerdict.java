@@ -33,10 +33,9 @@ sealed interface ScheduleVerdict {
         /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not
         /// lock.
         STRICTER_OBJECT_LOCK,
-        /// A writer met DDL on the other table of a foreign key: [ForeignKeyLocks].
-        STRICTER_FOREIGN_KEY_LOCK,
-        /// A transaction with one snapshot went on after another session had committed DDL.
-        CATALOG_OF_SNAPSHOT,
+        /// Only PostgreSQL waits in a concurrent build or drop of an index, as it does for readers and
+        /// old snapshots.
+        SHORTER_CONCURRENT_BUILD,
 
         /// Mainstay refused a scan after the insert of a key that was freed after the snapshot.
         STRICTER_REUSE_OF_KEY,

@@ -16,7 +16,7 @@ final class SerialHistory {
     /// Statements that are not serializable in PostgreSQL either: the catalog is read outside the
     /// snapshot, SKIP LOCKED depends on locks, and a held cursor outlives its transaction.
     private static final Pattern NOT_SERIALIZABLE =
-            Pattern.compile("^(create|alter|drop|truncate) |skip locked|with hold");
+            Pattern.compile("^(create|alter|drop|truncate|reindex) |skip locked|with hold");
 
     private record Answered(String statement, StepOutcome outcome) {}
 

@@ -27,10 +27,16 @@ final class SqlNodes implements AutoCloseable {
                             + " attnotnull, atthasdef from"
                             + RELATIONS
                             + " join pg_attribute on attrelid = c.oid"
-                            + " where attnum > 0 and not attisdropped and relkind <> 'i'",
+                            + " where attnum > 0 and not attisdropped and relkind not in ('i', 'I')",
                     "select 'constraint', relname, conname, contype, convalidated from"
                             + RELATIONS
                             + " join pg_constraint on conrelid = c.oid",
+                    "select 'index', relname, indisvalid from"
+                            + RELATIONS
+                            + " join pg_index on indexrelid = c.oid",
+                    "select 'partition', relname, inhparent::regclass, inhdetachpending from"
+                            + RELATIONS
+                            + " join pg_inherits on inhrelid = c.oid",
                     "select 'trigger', relname, tgname, tgenabled from"
                             + RELATIONS
                             + " join pg_trigger on tgrelid = c.oid where not tgisinternal",
@@ -122,6 +128,16 @@ final class SqlNodes implements AutoCloseable {
             facts.add(table + " " + (outcome.isError() ? outcome.status() : outcome.rows()));
         }
         return facts;
+    }
+
+    /// Compares all valid indexes with their tables. The outcome is an error if one differs.
+    StepOutcome checkIndexes() {
+        return monitor(leader)
+                .run(
+                        "select public.bt_index_check(c.oid, true) from"
+                                + RELATIONS
+                                + " join pg_index on indexrelid = c.oid"
+                                + " where indisvalid and relkind = 'i'");
     }
 
     @Override

@@ -38,7 +38,7 @@ record SqlSchedule(List<Integer> nodes, List<ScheduleStep> steps) {
 
     boolean hasDdl() {
         return steps.stream()
-                .anyMatch(step -> step.text().matches("(create|alter|drop|truncate) .*"));
+                .anyMatch(step -> step.text().matches("(create|alter|drop|truncate|reindex) .*"));
     }
 
     int nodeOf(char session) {
