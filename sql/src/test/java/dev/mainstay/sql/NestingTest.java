@@ -157,7 +157,8 @@ class NestingTest {
                 end $$\
                 """);
 
-        assertThat(ask("select f(200)")).startsWith("2996\n");
+        assertThat(ask("select f(1000)")).startsWith("2996\n");
+        assertThat(ask("select f(1001)")).isEqualTo(TOO_DEEP);
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.HashMap;
 final class RoutineSessionState implements CallEnvironment {
 
     /// Deeper nesting would overflow the thread's stack.
-    private static final int DEEPEST = 200;
+    private static final int DEEPEST = 1_000;
 
     private final SessionContext context;
     private int depth;

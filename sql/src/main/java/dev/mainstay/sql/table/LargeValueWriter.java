@@ -68,8 +68,7 @@ final class LargeValueWriter implements LargeValueSink {
         return (old.isRead() || column.isGenerated()) && ValueIdentity.isSame(old.value(), now);
     }
 
-    /// Deletes the large values that a row has given up. Call it last: afterwards, a value that the
-    /// running command has written cannot be read.
+    /// Deletes the large values that a row has given up. They stay readable for the statement.
     ///
     /// @param now what [#keepUnchanged] has returned, or null if the row was deleted
     void deleteUnused(@Nullable Object[] before, @Nullable Object @Nullable [] now) {

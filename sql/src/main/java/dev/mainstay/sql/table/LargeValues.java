@@ -31,6 +31,11 @@ public final class LargeValues {
             var value = chunk.value();
             return ByteBuffer.wrap(value, chunk.offset(), value.length - chunk.offset());
         }
+        // The running statement has written the value, and given it up again.
+        var own = transaction.getReplaced(key);
+        if (own != null) {
+            return ByteBuffer.wrap(own);
+        }
         // The row is newer than the snapshot, and has been changed again since it was read.
         try (var view = transaction.store().open()) {
             var version = view.history().firstWrittenAfter(Key.wrap(key), 0);

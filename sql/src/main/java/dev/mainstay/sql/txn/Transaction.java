@@ -188,6 +188,11 @@ public final class Transaction {
         return StoredRow.of(record);
     }
 
+    /// Returns a value that this transaction has written and then replaced or deleted, or null.
+    public byte @Nullable [] getReplaced(byte[] key) {
+        return buffer.replaced(key);
+    }
+
     /// Like [#get], but ignores own writes and adds nothing to the read set. For the catalog, which
     /// declares its dependencies itself.
     public @Nullable StoredRow getCommitted(byte[] key) {
@@ -227,7 +232,7 @@ public final class Transaction {
             return merged(ahead, now.command(), from, to, isDescending);
         }
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
-            readSet.addScanned(range(from, to), now.view().position());
+            readSet.addScanned(KeyRange.copyOf(from, to), now.view().position());
         }
         return merged(now.view(), now.command(), from, to, isDescending)
                 .onHiding(key -> reusedKeys.checkOwnWrite(key, now.view()));
@@ -239,13 +244,9 @@ public final class Transaction {
         try (var view = store.open()) {
             var cursor = merged(view, Integer.MAX_VALUE, from, to, false);
             return privateRanges.contains(from)
-                    ? cursor.onClose(buffer.pin(range(from, to)))
+                    ? cursor.onClose(buffer.pin(KeyRange.copyOf(from, to)))
                     : cursor;
         }
-    }
-
-    private static KeyRange range(byte[] from, byte @Nullable [] to) {
-        return new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to));
     }
 
     private MergedCursor merged(

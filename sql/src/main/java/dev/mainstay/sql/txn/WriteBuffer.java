@@ -76,6 +76,13 @@ final class WriteBuffer {
         return versions.find(key, SpillMap.NEWEST);
     }
 
+    /// Returns the value of the version before the newest, or null.
+    byte @Nullable [] replaced(byte[] key) {
+        int[] seen = {0};
+        var version = versions.find(key, _ -> ++seen[0] > 1);
+        return version == null ? null : version.value();
+    }
+
     /// Returns the newest version written before `command`, or null.
     @Nullable Version seenBy(byte[] key, int command) {
         return versions.isEmpty() ? null : versions.find(key, writtenBefore(command));

@@ -71,6 +71,18 @@ class TransactionTest {
     }
 
     @Test
+    void aValueThatOneCommandWritesAndDeletes_canStillBeRead() {
+        var transaction = begin(Isolation.READ_COMMITTED);
+        transaction.put(bytes("a"), bytes("1"));
+        assertThat(transaction.getReplaced(bytes("a"))).isNull();
+
+        transaction.delete(bytes("a"));
+
+        assertThat(transaction.getNewest(bytes("a"))).isNull();
+        assertThat(transaction.getReplaced(bytes("a"))).isEqualTo(bytes("1"));
+    }
+
+    @Test
     void retainedSnapshot_keepsItsRows_untilItsLastReaderReleasesIt() {
         var transaction = begin(Isolation.READ_COMMITTED);
         var snapshots = transaction.snapshots();

@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// The keys `from <= key < to`; `to` null: all from `from` on. May be empty.
 public record KeyRange(Key from, @Nullable Key to) {
 
+    public static KeyRange copyOf(byte[] from, byte @Nullable [] to) {
+        return new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to));
+    }
+
     public static KeyRange only(Key key) {
         return new KeyRange(key, key.successor());
     }
