@@ -183,6 +183,9 @@ final class ScheduleComparison {
                         ? Optional.empty()
                         : Optional.of(Accepted.EARLIER_DEADLOCK);
             }
+            if (latestStep(session).text().matches("(reindex|select) .*") && reference.waitsForIndex(session)) {
+                return Optional.of(Accepted.REINDEX_BESIDE_READERS);
+            }
             if (latestStep(session).text().matches(".*for key share (nowait|skip locked).*")
                     && !latestStep(session).text().matches(".*(update|delete) .*")
                     && reference.waitsForTransaction(session)) {

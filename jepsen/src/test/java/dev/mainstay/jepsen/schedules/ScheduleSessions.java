@@ -126,6 +126,14 @@ final class ScheduleSessions implements AutoCloseable {
                 .contains("transactionid");
     }
 
+    /// Returns whether PostgreSQL shows the wait for the lock of an index.
+    boolean waitsForIndex(char name) throws IOException {
+        return !askMonitor(
+                        name,
+                        "select 1 from pg_locks join pg_index on indexrelid = relation where pid = %d and not granted")
+                .isEmpty();
+    }
+
     /// Gives the running steps a moment, and returns whether any of them still runs.
     private boolean collectAnswers(Map<Character, StepOutcome> outcomes) {
         CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new))
