@@ -42,15 +42,9 @@ import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.server.trust.SharedRevocations;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -60,6 +54,9 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One running node: creates and wires its parts, starts them in order, schedules their background
 /// work, and stops them in reverse.

@@ -37,17 +37,14 @@ import dev.mainstay.server.trust.ExposureCheck;
 import dev.mainstay.server.trust.RaftTls;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import io.grpc.ServerServiceDefinition;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The replicated core of a node: its state, its log, the gateway above them, and its links to
 /// other nodes. The protocols are built on these parts.

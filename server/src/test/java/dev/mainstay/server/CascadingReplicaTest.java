@@ -7,17 +7,15 @@ import dev.mainstay.client.proto.AdminGrpc;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.follow.Following;
-
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A chain of whole nodes in this process: the voter n, c1 that follows n, and c2 that follows c1.
 class CascadingReplicaTest {

@@ -33,7 +33,6 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
-
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

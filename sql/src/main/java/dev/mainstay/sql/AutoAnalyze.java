@@ -14,7 +14,6 @@ import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
-
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;

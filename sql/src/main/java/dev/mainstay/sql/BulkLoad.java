@@ -20,13 +20,11 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Inserts the rows of COPY FROM into a table, with everything that INSERT does: defaults,
 /// generated columns, domains and constraints.

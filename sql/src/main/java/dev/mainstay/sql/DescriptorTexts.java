@@ -27,15 +27,13 @@ import dev.mainstay.sql.service.ObjectDescriber;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.system.InheritanceTables;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Formats the SQL text stored in catalog descriptors for users, with names qualified as their
 /// search path requires. One instance per session.

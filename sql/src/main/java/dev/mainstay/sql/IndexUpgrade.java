@@ -13,7 +13,6 @@ import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -9,10 +9,8 @@ import dev.mainstay.sql.table.StorageRows;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The new storage that a large COPY fills in place of an empty table's own. Belongs to the
 /// session's thread.

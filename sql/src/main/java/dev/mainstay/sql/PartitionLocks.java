@@ -10,11 +10,9 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.PlanTree;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The locks of a statement that writes or locks rows, and chooses among too many partitions to
 /// lock them all. Just before it runs, it locks those that its arguments leave. So it can still be

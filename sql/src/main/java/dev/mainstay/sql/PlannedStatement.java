@@ -15,11 +15,9 @@ import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// An analyzed and planned statement, like PostgreSQL's `PlannedStmt`.
 ///

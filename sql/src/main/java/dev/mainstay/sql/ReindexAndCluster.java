@@ -22,15 +22,13 @@ import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Executes REINDEX and CLUSTER: finds the tables, and checks that they belong to the user. As in
 /// PostgreSQL, a statement that may concern several tables gives each a transaction of its own.

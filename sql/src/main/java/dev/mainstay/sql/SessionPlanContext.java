@@ -17,9 +17,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
 import dev.mainstay.sql.type.PgArray;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -27,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Gives the planner a session's catalog, statistics and settings, and folds constants for it.
 final class SessionPlanContext implements PlanContext {

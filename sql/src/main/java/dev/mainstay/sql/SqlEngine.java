@@ -72,14 +72,12 @@ import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of one node: it connects parser, analyzer, planner, executor and DDL. Parse trees
 /// and plans are cached by statement text for all sessions. Thread-safe.

@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -24,14 +24,12 @@ import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.PgType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Analyzes and plans statements, and chooses between the generic plan and a custom plan for each
 /// run, like PostgreSQL's `GetCachedPlan`. Thread-safe.

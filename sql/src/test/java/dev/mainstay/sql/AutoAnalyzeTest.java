@@ -16,14 +16,12 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 class AutoAnalyzeTest {
 

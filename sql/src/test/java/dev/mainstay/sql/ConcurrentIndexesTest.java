@@ -8,15 +8,13 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /// Concurrent index builds beside writers on two nodes. `isolation/concurrent-indexes.txt` compares
 /// the waits and errors with PostgreSQL's. `-Dbuilds=300` runs for longer.

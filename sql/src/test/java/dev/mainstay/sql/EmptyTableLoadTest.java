@@ -9,18 +9,16 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A large COPY into an empty table, and what other sessions do while its last rows arrive.
 class EmptyTableLoadTest {
@@ -123,8 +121,8 @@ class EmptyTableLoadTest {
         assertThat(
                         other.ask(
                                 "select left(data, 22), count(*) from"
-                                    + " pg_logical_slot_get_changes('s', null, null) where data"
-                                    + " like 'table%' group by 1"))
+                                        + " pg_logical_slot_get_changes('s', null, null) where data"
+                                        + " like 'table%' group by 1"))
                 .isEqualTo("table public.t: INSERT|701");
     }
 

@@ -10,7 +10,6 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -10,10 +10,8 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-
-import org.jspecify.annotations.Nullable;
-
 import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
 
 /// The whole engine over a store in memory, for scripts to run on.
 public final class MemoryServer implements Server {

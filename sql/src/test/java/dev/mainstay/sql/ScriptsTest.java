@@ -6,16 +6,14 @@ import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.Script;
 import dev.mainstay.sql.script.Server;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs every file below `scripts/` in one session of an empty database, and compares the answers
 /// with those recorded from PostgreSQL 15. The build runs this class a second time with tiny

@@ -10,13 +10,11 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /// Expression and partial indexes of format 3, which have no records and may hold stale entries.
 class StaleIndexEntriesTest {

@@ -9,14 +9,12 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-
-import java.util.List;
 
 /// A statement sees what another node has acknowledged before it, although its own node lags.
 class StrictReadsTest {

@@ -8,11 +8,9 @@ import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.type.Formats;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /// A client that writes answers down: a line a row, with `|` between the values, then the command's
 /// tag; an error as `! SQLSTATE message`.

@@ -7,7 +7,6 @@ import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,6 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
-
 import java.util.List;
 
 /// A session that speaks both query protocols, and another session of the same database.

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -184,7 +183,7 @@ final class ExtremeValues {
     private static void analyze(Connection session) throws SQLException {
         var waiting =
                 "select relname from pg_stat_user_tables where schemaname = 'public' and"
-                    + " last_autoanalyze is null";
+                        + " last_autoanalyze is null";
         Await.until("every table is analyzed", PATIENCE, () -> isEmpty(session, waiting));
         Queries.rows(session, "analyze");
         assertThat(

@@ -3,7 +3,6 @@ package dev.mainstay.jepsen.queries;
 import dev.mainstay.jepsen.compat.SqlClient;
 import dev.mainstay.jepsen.compat.SqlClient.Answer;
 import dev.mainstay.jepsen.queries.Statement.Kind;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -183,7 +183,8 @@ final class ScheduleComparison {
                         ? Optional.empty()
                         : Optional.of(Accepted.EARLIER_DEADLOCK);
             }
-            if (latestStep(session).text().matches("(reindex|select) .*") && reference.waitsForIndex(session)) {
+            if (latestStep(session).text().matches("(reindex|select) .*")
+                    && reference.waitsForIndex(session)) {
                 return Optional.of(Accepted.REINDEX_BESIDE_READERS);
             }
             if (latestStep(session).text().matches(".*for key share (nowait|skip locked).*")
@@ -304,7 +305,9 @@ final class ScheduleComparison {
             if (one.isWaiting() && !other.isWaiting() && hasUndoneReleased(session, actual)) {
                 return Optional.of(Accepted.WAIT_FOR_RELEASED_SAVEPOINT);
             }
-            if (statement.matches(".*index concurrently .*") && one.isWaiting() && !other.isError()) {
+            if (statement.matches(".*index concurrently .*")
+                    && one.isWaiting()
+                    && !other.isError()) {
                 return Optional.of(Accepted.SHORTER_CONCURRENT_BUILD);
             }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.

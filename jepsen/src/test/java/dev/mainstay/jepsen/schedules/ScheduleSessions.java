@@ -130,7 +130,8 @@ final class ScheduleSessions implements AutoCloseable {
     boolean waitsForIndex(char name) throws IOException {
         return !askMonitor(
                         name,
-                        "select 1 from pg_locks join pg_index on indexrelid = relation where pid = %d and not granted")
+                        "select 1 from pg_locks join pg_index on indexrelid = relation where pid ="
+                            + " %d and not granted")
                 .isEmpty();
     }
 

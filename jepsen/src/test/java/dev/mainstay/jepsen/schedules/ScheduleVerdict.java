@@ -33,10 +33,11 @@ sealed interface ScheduleVerdict {
         /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not
         /// lock.
         STRICTER_OBJECT_LOCK,
-        /// Only PostgreSQL waits in a concurrent build or drop of an index, as it does for readers and
-        /// old snapshots.
+        /// Only PostgreSQL waits in a concurrent build or drop of an index, as it does for readers
+        /// and old snapshots.
         SHORTER_CONCURRENT_BUILD,
-        /// PostgreSQL's REINDEX and the table's readers wait for each other at the lock of the index.
+        /// PostgreSQL's REINDEX and the table's readers wait for each other at the lock of the
+        /// index.
         REINDEX_BESIDE_READERS,
 
         /// Mainstay refused a scan after the insert of a key that was freed after the snapshot.

@@ -26,8 +26,8 @@ final class SqlNodes implements AutoCloseable {
                     "select 'column', relname, attname, format_type(atttypid, atttypmod),"
                             + " attnotnull, atthasdef from"
                             + RELATIONS
-                            + " join pg_attribute on attrelid = c.oid"
-                            + " where attnum > 0 and not attisdropped and relkind not in ('i', 'I')",
+                            + " join pg_attribute on attrelid = c.oid where attnum > 0 and not"
+                            + " attisdropped and relkind not in ('i', 'I')",
                     "select 'constraint', relname, conname, contype, convalidated from"
                             + RELATIONS
                             + " join pg_constraint on conrelid = c.oid",

@@ -13,14 +13,12 @@ import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the console's statements, each in a short session of the user's role, and returns their
 /// rows as a JSON array. Thread-safe.

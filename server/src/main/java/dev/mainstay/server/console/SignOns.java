@@ -5,14 +5,12 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.net.InetAddresses;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
-
 import dev.mainstay.server.pgwire.PasswordLogin;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;

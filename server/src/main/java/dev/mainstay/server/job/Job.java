@@ -3,14 +3,12 @@ package dev.mainstay.server.job;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.JobStatus.State;
-
+import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-
-import java.time.Duration;
-import java.util.function.Supplier;
 
 /// One of the [Jobs]: when it is due, and how its runs have ended. Thread-safe.
 ///

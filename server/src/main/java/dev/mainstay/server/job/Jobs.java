@@ -6,7 +6,6 @@ import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.statemachine.storage.StorageFailure;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.mainstay.server.peer;
 
 import com.google.protobuf.UnsafeByteOperations;
-
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ProposalFailure.Reason;
@@ -10,18 +9,15 @@ import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.server.gateway.PendingCommand;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// Forwards commands to one leader over one stream, batching those that wait into one message.
 ///

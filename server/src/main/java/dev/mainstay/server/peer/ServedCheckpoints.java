@@ -1,15 +1,12 @@
 package dev.mainstay.server.peer;
 
 import com.google.protobuf.UnsafeByteOperations;
-
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -8,16 +8,14 @@ import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.statemachine.mvcc.ByteSink;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Carries the ranges of parallel scans between members, among the requests about sessions. A
 /// request begins with the sender's build, because only the same code is certain to compute the

@@ -7,13 +7,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.statemachine.mvcc.ReadView;
-
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.HashMap;
-import java.util.Map;
 
 /// Presents SQL's roles to the etcd API as users: reads them from the store, and changes them by
 /// running SQL statements.

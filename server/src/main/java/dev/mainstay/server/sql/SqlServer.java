@@ -33,11 +33,6 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -45,6 +40,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The SQL side of a node: connects the engine to the gateway and to the PostgreSQL port. Its
 /// background work is in [SqlUpkeep].

@@ -3,15 +3,13 @@ package dev.mainstay.server.sql;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.Sessions;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
-
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Runs a short internal session after each start. It proves that the node has caught up, reads the
 /// catalog, and loads the classes that statements need. Otherwise the first clients would wait for

@@ -6,17 +6,15 @@ import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Applies the replication stream, like `LogicalRepApplyLoop` in PostgreSQL's `worker.c`.
 ///

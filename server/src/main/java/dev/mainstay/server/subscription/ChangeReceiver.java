@@ -5,16 +5,14 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.session.SubscriptionStatus;
-
-import org.jspecify.annotations.Nullable;
-import org.postgresql.copy.CopyDual;
-
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.copy.CopyDual;
 
 /// Reads the replication stream into a bounded queue, on a thread of its own. The thread also sends
 /// the status updates, so the publisher hears from us while the worker waits for a lock or a

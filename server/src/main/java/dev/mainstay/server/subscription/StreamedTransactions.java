@@ -4,14 +4,12 @@ import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Holds the messages of transactions that the publisher sends before their commit, with `streaming
 /// = on`. Each transaction has a temporary file, and is applied when it commits. After a restart of

@@ -1,12 +1,11 @@
 package dev.mainstay.server.telemetry;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Maps the node's internal metric names to names that follow Prometheus' conventions.
 ///

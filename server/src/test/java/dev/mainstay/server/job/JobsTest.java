@@ -8,9 +8,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.JobStatus.State;
 import dev.mainstay.statemachine.storage.StorageFailure;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Objects;
@@ -20,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 
 /// The scheduler of background jobs, under a clock that the test moves.
 class JobsTest {

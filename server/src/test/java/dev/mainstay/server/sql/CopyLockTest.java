@@ -75,8 +75,14 @@ class CopyLockTest {
         try (var server = DevServer.open(0);
                 var loader = Clients.connect(server)) {
             answer(loader, "CREATE VIEW v AS SELECT 1 AS a");
-            answer(loader, "CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'begin return null; end'");
-            answer(loader, "CREATE TRIGGER skip INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION skip()");
+            answer(
+                    loader,
+                    "CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'begin return null;"
+                        + " end'");
+            answer(
+                    loader,
+                    "CREATE TRIGGER skip INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION"
+                        + " skip()");
             var copies = loader.unwrap(PGConnection.class).getCopyAPI();
 
             assertThat(copies.copyIn("COPY v FROM STDIN", new StringReader("1\n2\n"))).isEqualTo(2);

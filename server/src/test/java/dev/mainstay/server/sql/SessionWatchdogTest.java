@@ -1,7 +1,6 @@
 package dev.mainstay.server.sql;
 
 import static dev.mainstay.server.pgwire.Clients.answer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,16 +9,14 @@ import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.sql.session.Sessions;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /// The session watchdog: it releases snapshots that are too old, and ends sessions whose role was
 /// dropped.

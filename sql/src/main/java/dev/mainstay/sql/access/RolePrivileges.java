@@ -17,15 +17,13 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
 /// PostgreSQL's counterpart is `aclmask`.

@@ -6,12 +6,10 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state that all query levels of one statement share: the catalog, the search path, the
 /// parameters, and the type and overload rules that depend only on these. It belongs to one thread.

@@ -11,13 +11,11 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The entry point of parse analysis: turns one statement's syntax tree into a [Query], or one
 /// expression into an [Expr]. Use an instance for one statement only, because it remembers the

@@ -6,7 +6,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.ArrayList;
 import java.util.List;
 

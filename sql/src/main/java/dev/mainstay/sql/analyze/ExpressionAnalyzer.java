@@ -10,7 +10,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -12,11 +12,9 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Derives the collation of each node of one expression, and tells the operators and calls that
 /// depend on it: an operator becomes its variant ([CollatedOperators]), and a call gets a mark on

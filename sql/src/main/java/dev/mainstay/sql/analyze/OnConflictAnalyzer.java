@@ -13,13 +13,11 @@ import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.OnConflict;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Analyzes ON CONFLICT: finds the candidate arbiter indexes, and analyzes DO UPDATE.
 final class OnConflictAnalyzer {

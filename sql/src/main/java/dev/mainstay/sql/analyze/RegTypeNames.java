@@ -12,11 +12,9 @@ import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /// Converts between oids and names for the reg* types, in one view of the catalog. Unqualified
 /// names are looked up in the search path.

@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-
 import java.util.List;
 
 /// Expands a view by parsing and analyzing its stored SQL.

@@ -2,10 +2,8 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Statements about the session, its transaction, cursors and settings, and utility statements such
 /// as COPY, EXPLAIN and VACUUM.

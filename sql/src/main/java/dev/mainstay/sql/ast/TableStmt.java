@@ -7,10 +7,8 @@ import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableElement.PartitionBoundSpec;
 import dev.mainstay.sql.ast.TableElement.PartitionSpec;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Statements that create or change relations: tables, indexes, views and sequences.
 public sealed interface TableStmt extends Statement {

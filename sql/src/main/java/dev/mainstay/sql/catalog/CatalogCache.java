@@ -4,13 +4,11 @@ import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Caches the committed catalog of one database. All sessions share the newest snapshot, which is
 /// reloaded only when a transaction sees another epoch. Thread-safe.

@@ -4,14 +4,12 @@ import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// One write of a catalog object in an open transaction. Following `previous` leads through the
 /// transaction's earlier changes, without those that were rolled back.

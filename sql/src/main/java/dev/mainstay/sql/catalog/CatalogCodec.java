@@ -7,12 +7,10 @@ import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes catalog objects. Part of the disk format: a format byte, then the object's
 /// fields in a fixed order, new ones last. The key says what kind of object a value is.

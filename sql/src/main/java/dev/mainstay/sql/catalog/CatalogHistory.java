@@ -3,7 +3,6 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

@@ -5,14 +5,12 @@ import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable catalog state in memory, in the role of PostgreSQL's relcache and syscache. All
 /// sessions share the contents; each session's instance adds its search path.

@@ -7,15 +7,13 @@ import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The catalog as one statement sees it: what was committed before its snapshot, plus its own
 /// transaction's changes. Look-ups take case-folded names, and return null for what does not exist.

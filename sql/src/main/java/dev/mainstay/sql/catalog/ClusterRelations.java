@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

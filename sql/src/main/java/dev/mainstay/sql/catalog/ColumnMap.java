@@ -2,14 +2,12 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Matches the columns of a parent with those of a descendant, by name. The descendant may have
 /// them in another order, and may have dropped or further ones. PostgreSQL's `AttrMap`.

@@ -9,12 +9,10 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The table `ha.kv`: the keys of the etcd API, which lie in the same store.
 final class EtcdTable {

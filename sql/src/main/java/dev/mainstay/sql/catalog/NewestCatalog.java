@@ -3,14 +3,12 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the newest catalog for a statement that reads rows from an older snapshot. Functions,
 /// types, views, roles and privileges are the newest, as in PostgreSQL. The descriptor of a changed

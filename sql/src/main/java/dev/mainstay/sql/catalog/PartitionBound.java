@@ -1,12 +1,10 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.type.PgType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The keys that a partition holds: FOR VALUES, or DEFAULT.
 ///

@@ -7,15 +7,13 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A table as FOR SYSTEM_TIME AS OF reads it within a statement of the present.
 ///

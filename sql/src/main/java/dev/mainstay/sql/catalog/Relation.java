@@ -10,13 +10,11 @@ import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The descriptor of a table, view, materialized view, sequence or composite type: a row of
 /// `pg_class` with its columns, indexes, constraints and triggers. System relations have one too;

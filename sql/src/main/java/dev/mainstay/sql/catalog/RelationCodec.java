@@ -20,7 +20,6 @@ import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;

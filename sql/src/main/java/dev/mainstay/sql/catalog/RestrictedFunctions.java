@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.AclKind;
-
 import java.util.List;
 
 /// The functions of extensions that PUBLIC may not execute: those of `amcheck`. Unlike other

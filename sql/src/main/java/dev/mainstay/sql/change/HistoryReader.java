@@ -7,10 +7,8 @@ import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Walks the changed keys of committed transactions in commit order, in batches of bounded size.
 /// Each batch may use another view, and may end within a transaction. Not thread-safe.

@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.Arrays;
 
 /// Splits text and CSV data into lines of one row each. Escaped newlines and newlines inside quotes

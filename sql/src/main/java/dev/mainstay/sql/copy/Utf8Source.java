@@ -1,7 +1,6 @@
 package dev.mainstay.sql.copy;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;

@@ -24,12 +24,10 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// ALTER COLUMN … TYPE: changes the column, its default, the indexes and checks over it, and its
 /// values.

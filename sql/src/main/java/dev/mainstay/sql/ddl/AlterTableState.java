@@ -16,7 +16,6 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

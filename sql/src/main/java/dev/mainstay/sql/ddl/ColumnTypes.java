@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Nesting;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.ArrayList;
 import java.util.function.Supplier;
 

@@ -10,13 +10,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.Feature;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// CREATE INDEX, DROP INDEX and REINDEX with CONCURRENTLY. Each is a sequence of [IndexPhases],
 /// during which the table's readers and writers go on. A failure leaves an invalid index, as in

@@ -20,12 +20,10 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// CREATE INDEX. With CONCURRENTLY, [ConcurrentIndexes] builds the index that this class defines.
 final class CreateIndex {

@@ -9,11 +9,9 @@ import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The entry point for DDL: runs a statement within its transaction, and restarts it if concurrent
 /// DDL got in between.

@@ -21,9 +21,6 @@ import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Feature;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// One running DDL statement: the catalog with its changes so far, and the name look-ups, locks and
 /// notices that all kinds of statements use.

@@ -19,11 +19,9 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.txn.Feature;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER DOMAIN.
 final class DomainDdl {

@@ -9,9 +9,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.system.ObjectDependencies.Edge;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Finds everything that a DROP removes: the targets, their parts and their dependents. Reports the
 /// dependents as PostgreSQL's `dependency.c` does.

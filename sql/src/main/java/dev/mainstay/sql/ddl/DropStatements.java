@@ -18,13 +18,11 @@ import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// DROP of named objects: resolves them, checks ownership, and passes them to [ObjectRemoval].
 final class DropStatements {

@@ -20,7 +20,6 @@ import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

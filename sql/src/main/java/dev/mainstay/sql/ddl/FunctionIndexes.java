@@ -18,7 +18,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;

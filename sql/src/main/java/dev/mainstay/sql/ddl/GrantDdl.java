@@ -31,7 +31,6 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.largeobject.LargeObject;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -4,11 +4,9 @@ import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.txn.Feature;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of an index, for the statement that creates or changes it.
 final class IndexDraft {

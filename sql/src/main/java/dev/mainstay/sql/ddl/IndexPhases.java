@@ -7,13 +7,11 @@ import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.IndexValidation;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The transactions that build or drop one index while its table is in use.
 ///

@@ -18,15 +18,13 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.system.IndexColumns;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// `LIKE other [INCLUDING …]` in CREATE TABLE.
 final class LikeClause {

@@ -8,7 +8,6 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

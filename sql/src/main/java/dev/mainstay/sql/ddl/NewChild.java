@@ -13,7 +13,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

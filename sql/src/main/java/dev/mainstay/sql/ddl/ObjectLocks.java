@@ -24,7 +24,6 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
-
 import java.util.HashSet;
 import java.util.Set;
 

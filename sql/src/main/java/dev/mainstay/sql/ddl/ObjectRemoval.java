@@ -26,15 +26,13 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Drops objects together with their parts and dependents. PostgreSQL's counterpart is
 /// `performMultipleDeletions`.

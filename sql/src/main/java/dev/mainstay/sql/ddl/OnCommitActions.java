@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -17,12 +17,10 @@ import dev.mainstay.sql.function.BuiltInOperators.Operator;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// CREATE and ALTER OPERATOR. PostgreSQL: `DefineOperator` and `OperatorCreate`.
 final class OperatorDdl {

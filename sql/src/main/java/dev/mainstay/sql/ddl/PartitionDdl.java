@@ -13,7 +13,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

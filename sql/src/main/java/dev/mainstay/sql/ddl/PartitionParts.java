@@ -13,14 +13,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Gives a partition its own counterpart of each index, key and row trigger of its parent: an equal
 /// one that it has already, or a copy. The parent's are only patterns, as it has no rows.

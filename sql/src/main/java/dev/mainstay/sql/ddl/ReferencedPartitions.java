@@ -9,7 +9,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -7,13 +7,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Rebuilds indexes of a table under new storage numbers. Writers wait, and readers go on in their
 /// snapshots.

@@ -5,7 +5,6 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.system.ObjectDependencies;
-
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -13,13 +13,11 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the routine that a statement names, with or without its argument types.
 final class RoutineNames {

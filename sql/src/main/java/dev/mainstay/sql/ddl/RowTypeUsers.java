@@ -7,7 +7,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
-
 import java.util.List;
 
 /// Finds stored columns that contain values of a type. Such a column keeps the type's relation from

@@ -16,7 +16,6 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.txn.Feature;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,6 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 

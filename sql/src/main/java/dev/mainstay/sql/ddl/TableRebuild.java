@@ -3,7 +3,6 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.query.Expr;
-
 import java.util.Map;
 
 /// Rewrites a table under new storage numbers, because the encoding or the order of its rows

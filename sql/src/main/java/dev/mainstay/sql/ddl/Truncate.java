@@ -10,7 +10,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -11,12 +11,10 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// CREATE TYPE and ALTER TYPE: enums and composite types.
 final class TypeDdl {

@@ -24,12 +24,10 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Creates relations from a query: views, materialized views and CREATE TABLE AS.
 final class ViewDdl {

@@ -13,14 +13,12 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the transactions after a logical slot's position, and returns them as the messages of the
 /// slot's output plugin. Only what this node has applied is read, so all of it is on the disks of a

@@ -4,7 +4,6 @@ import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

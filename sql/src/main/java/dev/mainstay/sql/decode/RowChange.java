@@ -3,10 +3,8 @@ package dev.mainstay.sql.decode;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.ValueIdentity;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The net change of one row, as an [OutputPlugin] gets it. Rows have a value for each attribute
 /// number, and are read when they are first needed. Valid only during the plugin's call.

@@ -13,9 +13,6 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One call of `pg_logical_slot_get_changes` or one of its relatives. As in PostgreSQL, all rows
 /// are decoded, and the slot is advanced, before the first row is returned.

@@ -16,15 +16,13 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Turns one transaction's changed keys under one storage number into the DELETEs, UPDATEs and
 /// INSERTs of its table. Not thread-safe.

@@ -8,11 +8,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Turns analyzed expressions and queries back into SQL. It is immutable and thread-safe.
 public final class Deparser {

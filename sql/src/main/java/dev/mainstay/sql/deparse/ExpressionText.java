@@ -2,12 +2,10 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Writes expressions, with parentheses where needed. PostgreSQL: `get_rule_expr`.
 ///

@@ -8,7 +8,6 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

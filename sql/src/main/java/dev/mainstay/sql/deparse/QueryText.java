@@ -4,10 +4,8 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.SetOperation;
 import dev.mainstay.sql.query.RangeEntry;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a SELECT with all its clauses, and the WITH and RETURNING of other statements.
 final class QueryText {

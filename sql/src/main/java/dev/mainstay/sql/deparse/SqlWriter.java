@@ -6,11 +6,9 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Nesting;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The output buffer of the deparser, with the current indentation and the enclosing query levels.
 final class SqlWriter {

@@ -1,10 +1,9 @@
 package dev.mainstay.sql.error;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /// An `ArrayList` that calls [Interrupts#check] before it grows and while it sorts, so that a loop
 /// which fills it cannot exhaust the heap. Built-in functions and types use no other growing list,

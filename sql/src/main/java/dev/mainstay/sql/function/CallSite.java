@@ -7,7 +7,6 @@ import dev.mainstay.sql.type.InetText;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Texts;
-
 import java.util.List;
 
 /// The context of a function call, like PostgreSQL's `FunctionCallInfo`: what a polymorphic or

@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.type.Formats;
-
 import org.jspecify.annotations.Nullable;
 
 /// Gives a function access to the session and the statement that it runs in.

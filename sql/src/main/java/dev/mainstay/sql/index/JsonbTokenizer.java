@@ -9,13 +9,11 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.json.path.JsonPath;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A token for each scalar of a jsonb value: the scalar's hash, then the hash of the keys that lead
 /// to it. Arrays on the way do not count, as containment and lax paths look into them.

@@ -10,14 +10,12 @@ import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a [TokenQuery] over the entries of an index, and returns the rows' keys in ascending order,
 /// each once. Belongs to one thread.

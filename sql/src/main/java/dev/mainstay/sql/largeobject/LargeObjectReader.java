@@ -16,9 +16,6 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -28,6 +25,7 @@ import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the large objects of one database in one state: a snapshot, the newest state, or the past.
 /// It keeps no cursor open between two calls, so it needs no closing, and its caller may write.

@@ -1,12 +1,10 @@
 package dev.mainstay.sql.memory;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// A cache with a limit in bytes. It has two generations: when the young one is full it becomes the
 /// old one, and the previous old one is dropped. Thread-safe.

@@ -1,12 +1,10 @@
 package dev.mainstay.sql.memory;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /// A shared limit in bytes for cached values that have many owners, such as the versions of the
 /// catalog. A value is freed with its owner, or evicted earlier when newer values need the space.

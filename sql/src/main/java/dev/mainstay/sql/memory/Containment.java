@@ -3,7 +3,6 @@ package dev.mainstay.sql.memory;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.statemachine.storage.StorageFailure;
-
 import java.util.function.Supplier;
 
 /// Runs work that has no session as a session runs a statement: [NodeHeap] can stop the work when

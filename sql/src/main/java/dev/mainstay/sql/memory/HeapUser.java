@@ -1,10 +1,8 @@
 package dev.mainstay.sql.memory;
 
 import com.sun.management.ThreadMXBean;
-
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
-
 import java.lang.management.ManagementFactory;
 
 /// One session as [NodeHeap] sees it: a holder of memory that can be forced to free it. The

@@ -1,12 +1,11 @@
 package dev.mainstay.sql.memory;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// The sessions that share a heap, and the choice of victims when it is full: the sessions that
 /// hold the most. Thread-safe, but [#evict] and [#isEvicting] need the lock of [NodeHeap].

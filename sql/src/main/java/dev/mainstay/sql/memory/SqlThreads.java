@@ -2,7 +2,6 @@ package dev.mainstay.sql.memory;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.statemachine.storage.StorageFailure;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;

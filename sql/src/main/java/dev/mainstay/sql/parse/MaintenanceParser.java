@@ -20,7 +20,6 @@ import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
-
 import java.util.ArrayList;
 import java.util.List;
 

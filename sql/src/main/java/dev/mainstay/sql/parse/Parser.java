@@ -7,7 +7,6 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.Notice;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

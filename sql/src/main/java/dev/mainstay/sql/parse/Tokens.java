@@ -6,12 +6,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.Nesting;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The tokens of a text, and the parser's position in them.
 ///

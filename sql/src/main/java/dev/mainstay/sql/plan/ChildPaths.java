@@ -21,15 +21,13 @@ import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.Zone;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the paths for a partitioned table, or for a table with its inheritance children.
 /// PostgreSQL's counterparts are `inherit.c` and `set_append_rel_pathlist`.

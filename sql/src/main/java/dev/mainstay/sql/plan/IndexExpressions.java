@@ -9,11 +9,9 @@ import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An index's columns and predicate as expressions of the query that reads its table. PostgreSQL's
 /// `IndexOptInfo`.

@@ -11,13 +11,11 @@ import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Matches conditions to the columns of one index, from its first column on. PostgreSQL's
 /// counterpart is `match_clauses_to_index`.

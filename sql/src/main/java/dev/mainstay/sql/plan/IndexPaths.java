@@ -4,13 +4,11 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.SecurityBarriers;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Creates and costs the path of one index scan. Fetching a row costs many times as much as reading
 /// an entry, so the scan fetches no row if the entries hold all needed columns, and otherwise

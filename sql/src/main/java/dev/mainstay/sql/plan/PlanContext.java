@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.TableUse;
-
 import org.jspecify.annotations.Nullable;
 
 /// What the planner needs from the session: the catalog, statistics, settings and constant folding.

@@ -4,7 +4,6 @@ import dev.mainstay.sql.ast.SessionStmt.FetchDirection;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.RoutineHost.Bindings;
-
 import org.jspecify.annotations.Nullable;
 
 /// OPEN, FETCH, MOVE and CLOSE.

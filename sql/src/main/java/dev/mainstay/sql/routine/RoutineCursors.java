@@ -9,11 +9,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import dev.mainstay.sql.routine.RoutineHost.StatementResult;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Opens, fetches from and closes the session's cursors for PL/pgSQL. A `refcursor` variable holds
 /// a cursor's name.

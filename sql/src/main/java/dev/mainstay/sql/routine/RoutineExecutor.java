@@ -22,9 +22,6 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.time.DateTimeKeywords;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -34,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs user-defined functions, procedures, trigger functions and DO blocks, and caches their
 /// compiled bodies. It belongs to one session.

@@ -6,10 +6,8 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.RowColumn;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What a running routine needs from its session, like PostgreSQL's SPI. It belongs to the
 /// session's thread.

@@ -10,11 +10,9 @@ import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import dev.mainstay.sql.routine.RoutineHost.StatementResult;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The body of a SQL function. Its statements run in order, and the last one returns the result.
 ///

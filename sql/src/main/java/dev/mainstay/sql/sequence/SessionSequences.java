@@ -11,11 +11,9 @@ import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// One session's access to sequences: checks privileges, and remembers values for `currval` and
 /// `lastval`.

@@ -2,11 +2,9 @@ package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.setting.Setting;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The session in which a statement runs, as SQL functions see it. "Backend" is PostgreSQL's word
 /// for a session's process.

@@ -1,9 +1,8 @@
 package dev.mainstay.sql.service;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Supplies the rows of system views that only the node or the session knows, such as
 /// `pg_stat_activity`, `pg_locks`, `pg_prepared_statements` and `pg_cursors`.

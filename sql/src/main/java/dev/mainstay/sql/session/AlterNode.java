@@ -8,10 +8,8 @@ import dev.mainstay.sql.ast.SessionStmt.VariableSetKind;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.service.MemberSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Implements `ha.alter_node()` by running an ALTER SYSTEM inside the calling statement.
 final class AlterNode implements MemberSettings {

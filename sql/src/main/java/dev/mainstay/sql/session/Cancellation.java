@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.SnapshotTooOld;
-
 import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement must be cancelled, and why. Any thread requests a cancellation,

@@ -7,10 +7,8 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A statement that is ready to run, possibly many times.
 ///

@@ -3,7 +3,6 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SettingRules;
-
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -24,7 +24,6 @@ import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.ArrayList;
 import java.util.List;
 

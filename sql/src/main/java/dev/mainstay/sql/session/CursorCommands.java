@@ -7,11 +7,9 @@ import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
 import dev.mainstay.sql.ast.SessionStmt.FetchStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Executes DECLARE, FETCH, MOVE and CLOSE.
 final class CursorCommands {

@@ -2,7 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.SessionStmt.FetchDirection;
 import dev.mainstay.sql.error.Interrupts;
-
 import org.jspecify.annotations.Nullable;
 
 /// One FETCH or MOVE, like PostgreSQL's `DoPortalRunFetch`.

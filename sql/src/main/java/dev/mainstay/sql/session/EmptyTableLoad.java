@@ -4,10 +4,8 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.Isolation;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Lets a large COPY load an empty table by the bulk path, where no other session can tell.
 ///

@@ -20,13 +20,11 @@ import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The seam between a session and the parser, analyzer, planner, executor and DDL. `SqlEngine`
 /// implements it in the package above, so that this package need not depend on those stages.

@@ -5,12 +5,10 @@ import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Executes EXPLAIN. The text format returns one row per line, and the other formats a single row.
 final class ExplainCommand {

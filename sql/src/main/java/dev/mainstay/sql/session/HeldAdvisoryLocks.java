@@ -6,7 +6,6 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.SessionLocks.Kept;
 import dev.mainstay.sql.txn.SessionLocks.Name;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -9,14 +9,12 @@ import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.PgType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the work for a client's message so that any [Interrupts#check] can abort it: for a cancel
 /// request, for `statement_timeout`, or because the node needs its memory. Used by the session's

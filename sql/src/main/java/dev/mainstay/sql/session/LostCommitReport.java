@@ -3,7 +3,6 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
 import java.util.List;
 import java.util.stream.Collectors;
 

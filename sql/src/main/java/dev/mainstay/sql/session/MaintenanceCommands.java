@@ -7,7 +7,6 @@ import dev.mainstay.sql.ast.SessionStmt.DiscardStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -4,12 +4,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.setting.SessionSettings;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A session's prepared statements. The protocol's Parse and SQL's PREPARE share one namespace. The
 /// unnamed statement has the empty name.

@@ -8,9 +8,6 @@ import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,6 +15,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Delivers notifications to the listeners on all nodes, in commit order. A transaction writes its
 /// notifications under [CatalogKeys#messages], and every node finds them in its feed of committed

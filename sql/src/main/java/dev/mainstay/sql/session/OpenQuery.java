@@ -4,10 +4,8 @@ import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.StatementSnapshot;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A planned statement that has started, with the snapshot that it owns: the view of the store, the
 /// position in the transaction's own writes, and the catalog. Each row is computed under that

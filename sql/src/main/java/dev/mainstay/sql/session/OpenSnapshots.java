@@ -2,13 +2,11 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.txn.Isolation;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The open transactions that may still write, with the ages of their snapshots, as of one moment.
 public final class OpenSnapshots {

@@ -3,12 +3,10 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.RowMoves;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A statement with its arguments, ready to run or partly read. Bind and DECLARE create portals.
 final class Portal {

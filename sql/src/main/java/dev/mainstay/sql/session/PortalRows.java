@@ -7,10 +7,8 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.RowBuffer;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A portal's rows, and its position: before the first row, on a row, or after the last row.
 ///

@@ -4,10 +4,8 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgType;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Runs portals and sends their results to the client, like PostgreSQL's `pquery.c`. A statement of
 /// a simple Query runs as an unnamed portal.

@@ -8,12 +8,10 @@ import dev.mainstay.sql.ast.SessionStmt.PrepareStmt;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Executes PREPARE, EXECUTE and DEALLOCATE.
 final class PreparedCommands {

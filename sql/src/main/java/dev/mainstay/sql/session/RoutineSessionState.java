@@ -8,10 +8,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.routine.RoutineExecutor.CallEnvironment;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Switches the session's state for the duration of a function call: its settings, the current
 /// user, and the snapshot that its statements see.

@@ -1,12 +1,10 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// A started statement: its rows, which are pulled one by one, and its command tag.
 ///

@@ -16,13 +16,11 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// All state of one session, shared by the classes that execute its statements. Also coordinates
 /// what spans several parts: beginning a statement, calling a function, commit and rollback.

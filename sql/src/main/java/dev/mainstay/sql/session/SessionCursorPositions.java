@@ -6,11 +6,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.CursorPositions;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.RowId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the row for WHERE CURRENT OF, like PostgreSQL's `execCurrent.c`.
 record SessionCursorPositions(SessionContext context) implements CursorPositions {

@@ -10,12 +10,10 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The session's implementation of [Env], through which SQL functions reach it.
 final class SessionEnv implements Env {

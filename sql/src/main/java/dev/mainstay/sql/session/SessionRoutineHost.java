@@ -11,10 +11,8 @@ import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.routine.CallStack;
 import dev.mainstay.sql.routine.EmbeddedSql;
 import dev.mainstay.sql.routine.RoutineHost;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the SQL statements inside functions and DO blocks, as part of the client's statement. The
 /// counterpart of PostgreSQL's SPI.

@@ -13,9 +13,6 @@ import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The replication slots as one session uses them. The session holds the [SlotLock] of a slot while
 /// it reads or changes the slot, and those of its temporary slots until it drops them. Belongs to

@@ -15,13 +15,11 @@ import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.ObjectNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The session's identity (session user, current role) and the settings that are computed or have
 /// side effects. Implements [Backend] for SQL functions.

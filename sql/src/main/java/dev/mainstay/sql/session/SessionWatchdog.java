@@ -4,10 +4,8 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Enforces limits on a session from a background thread. The disk must keep every version that has
 /// changed since a snapshot, so the watchdog expires the snapshots that [SnapshotEviction] chooses,

@@ -11,7 +11,6 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.service.RetryLog;
-
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.Supplier;

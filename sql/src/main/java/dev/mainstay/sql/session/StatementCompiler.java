@@ -19,13 +19,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Turns parsed statements into [CompiledStatement]s: plans them through the [Engine], locks their
 /// tables, and plans them again when the catalog has changed.

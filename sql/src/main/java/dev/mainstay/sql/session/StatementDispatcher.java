@@ -14,12 +14,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.txn.ReadProof;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts compiled statements: sends planned statements and DDL to the [Engine], and each utility
 /// statement to its command class, like PostgreSQL's `ProcessUtility`.

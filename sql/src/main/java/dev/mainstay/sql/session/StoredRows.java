@@ -2,7 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.RowStore;
-
 import org.jspecify.annotations.Nullable;
 
 /// Rows that were computed ahead of their reader, on the heap up to a limit and then in a file.

@@ -11,14 +11,12 @@ import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.sql.subscription.TableApplier;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Leads each of the publisher's changes to its local table, for a [SubscriptionSession]. A table
 /// is locked at its first change in a local transaction, and keeps its [TableApplier] until the

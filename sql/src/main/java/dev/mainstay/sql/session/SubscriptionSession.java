@@ -13,15 +13,13 @@ import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The session of a subscription's worker: it writes the publisher's rows, as the subscription's
 /// owner and with `session_replication_role = replica`. Used by the worker's thread, except for

@@ -2,7 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a query that a function reads while it runs other statements.

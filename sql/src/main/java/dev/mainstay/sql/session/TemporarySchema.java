@@ -12,7 +12,6 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.kind.Persistence;
-
 import java.util.List;
 
 /// Operations on a session's temporary schema: ON COMMIT actions, cleanup, and the test of what a

@@ -11,11 +11,9 @@ import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The transaction state of a session, like the block states of PostgreSQL's `xact.c`: implicit, or
 /// a block between BEGIN and its end. The underlying [Transaction] begins only with the first

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.spill;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,12 +1,10 @@
 package dev.mainstay.sql.spill;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a [SortedRun] from entries in its order, and builds the index from the leaves up. Holds
 /// one unfinished block for each level of the index. Closing an unfinished writer deletes its file.

@@ -1,14 +1,12 @@
 package dev.mainstay.sql.spill;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Versions in a temporary file, sorted by key and, within a key, newest first. The file is a tree
 /// of [RunBlock]s that never changes. A rollback or a removal only hides entries, which the next

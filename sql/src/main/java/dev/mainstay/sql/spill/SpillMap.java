@@ -2,9 +2,6 @@ package dev.mainstay.sql.spill;
 
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A sorted map from byte keys to all their versions, of any size. Not thread-safe.
 ///

@@ -9,10 +9,8 @@ import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.type.PgArray;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The relations about extensions, and `pg_proc` with the functions of installed extensions.
 final class ExtensionTables {

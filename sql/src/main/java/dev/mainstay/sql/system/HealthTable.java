@@ -3,7 +3,6 @@ package dev.mainstay.sql.system;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Cluster.Node;
 import dev.mainstay.sql.setting.StandbyNames;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

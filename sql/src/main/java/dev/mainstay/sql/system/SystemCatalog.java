@@ -6,13 +6,11 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.SystemTables;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Maps each computed relation of `pg_catalog` and `ha` to the code that produces its rows. A
 /// relation that is not listed here is empty, because its kind of object does not exist.

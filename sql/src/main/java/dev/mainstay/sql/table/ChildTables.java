@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

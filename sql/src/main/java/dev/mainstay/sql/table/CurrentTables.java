@@ -7,7 +7,6 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
 import org.jspecify.annotations.Nullable;
 
 /// Locks the tables that a writing statement meets while it runs, and gives their newest

@@ -11,12 +11,10 @@ import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the DEFERRABLE unique constraints of one table. Rows may share a key until the end of the
 /// statement or, if deferred, of the transaction.

@@ -8,13 +8,11 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the records in which an index with an expression or a predicate lists the entries that
 /// it made for each row. Part of the disk format.

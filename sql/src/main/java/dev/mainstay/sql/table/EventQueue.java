@@ -5,14 +5,12 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.DeferredChecks;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The checks or trigger calls that wait for the end of a statement, in order. Each event is a row
 /// that may spill: the arguments, followed by the [Action]. Belongs to one statement's thread.

@@ -9,13 +9,11 @@ import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Computes the statistics of indexed expressions from the entries of their indexes, so that
 /// ANALYZE runs no user code. Expressions whose keys cannot be decoded get none, and neither do

@@ -12,7 +12,6 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
-
 import org.jspecify.annotations.Nullable;
 
 /// What a scan under REPEATABLE READ or SERIALIZABLE must do about DDL that is newer than its

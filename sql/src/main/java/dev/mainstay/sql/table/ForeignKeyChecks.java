@@ -17,9 +17,6 @@ import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.txn.DeferredChecks;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -27,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The foreign key checks, referential actions and AFTER triggers that one statement has queued;
 /// PostgreSQL's counterpart is the after-trigger queue in `trigger.c`. They run when the statement

@@ -6,13 +6,11 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.type.Collator;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The index of a referencing table that finds the children of a key best.
 ///

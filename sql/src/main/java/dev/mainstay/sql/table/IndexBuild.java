@@ -3,11 +3,9 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Sorts the entries of one new index, or the rows of a table by its new primary key, and then
 /// writes them in ascending order. That is the order in which a private range loads fastest, and in

@@ -6,11 +6,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.KeyCursor;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Compares one index of any method with its table, in one snapshot and in constant memory. Belongs
 /// to one statement's thread.

@@ -6,10 +6,8 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Computes the values of one index from a row, and whether a partial index contains the row.
 /// Belongs to one statement's thread.

@@ -12,15 +12,13 @@ import dev.mainstay.sql.row.KeyEncoder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the entries of one index. Part of the disk format.
 ///

@@ -13,10 +13,8 @@ import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Reads rows through an index: a single row by its whole unique key, which needs no cursor, or the
 /// rows of a range of entries. PostgreSQL's counterpart is `nodeIndexscan.c`.

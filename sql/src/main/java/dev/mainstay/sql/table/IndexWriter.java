@@ -1,10 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.txn.RowLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Maintains one secondary index, or its exclusion constraint, for [TableWriter]. Each method is
 /// called after the row has been stored or deleted.

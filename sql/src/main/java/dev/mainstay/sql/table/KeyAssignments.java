@@ -12,11 +12,9 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The SET list of the UPDATE that a referential action stands for. Each value passes the
 /// assignment cast to its column, and so the column's length and domain.

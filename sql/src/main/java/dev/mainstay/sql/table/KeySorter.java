@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -10,10 +10,8 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.ValueIdentity;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the rows of one table, and writes and deletes the chunks of their [LargeValue]s.
 /// PostgreSQL's counterpart is `heaptoast.c`. Belongs to one statement's thread.

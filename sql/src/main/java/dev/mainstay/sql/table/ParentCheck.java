@@ -15,13 +15,11 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that the row a foreign key refers to exists, and locks it against deletion until the
 /// transaction ends. PostgreSQL's counterpart is `RI_FKey_check`.

@@ -10,12 +10,10 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.PartitionHash;
 import dev.mainstay.sql.partition.PartitionMap;
 import dev.mainstay.sql.query.Expr;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the partitions of a table's rows, and tests rows against the table's own bound and those
 /// of its ancestors. Rows have the columns of that table. PostgreSQL's counterpart is

@@ -7,13 +7,11 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the partitions on the two sides of a foreign key. Belongs to one statement's thread.
 ///

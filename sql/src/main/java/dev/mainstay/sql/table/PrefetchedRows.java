@@ -5,10 +5,8 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.ValueSize;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /// The input of UPDATE and DELETE. When each lock costs a message to another node, it reads rows
 /// ahead and waits for their locks together.

@@ -17,13 +17,11 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Collator;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Handles the children of a key that was updated or deleted: NO ACTION, RESTRICT, CASCADE, SET
 /// NULL and SET DEFAULT. PostgreSQL's counterpart is `ri_triggers.c`.

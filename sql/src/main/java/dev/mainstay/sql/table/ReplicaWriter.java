@@ -7,13 +7,11 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Writes single rows of one table for a subscription, without a plan; PostgreSQL's counterpart is
 /// `execReplication.c`. Row triggers fire, and statement triggers do not. It reads the newest rows

@@ -15,14 +15,12 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A table into which a step writes: the table that the statement names, which is the *root*, or
 /// one of its partitions or inheritance children. PostgreSQL's `ResultRelInfo`. It adds to the

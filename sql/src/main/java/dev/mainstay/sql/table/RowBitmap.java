@@ -2,7 +2,6 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.BitSet;
 import java.util.Objects;
 

@@ -15,10 +15,8 @@ import dev.mainstay.sql.txn.RowMoves;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.PgRecord;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Locks the rows that a plan has read from one table, and finds the newest version of each, even
 /// if its primary key has changed. PostgreSQL's counterpart is `table_tuple_lock`. Belongs to one

@@ -6,7 +6,6 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;

@@ -11,9 +11,6 @@ import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Draws a sample of a table's rows, and estimates their number, by reading a bounded number of
 /// rows. PostgreSQL picks random blocks; a sorted store has no block numbers, so this class picks

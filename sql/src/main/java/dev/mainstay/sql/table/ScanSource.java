@@ -15,13 +15,11 @@ import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Where a scan reads its table: in the transaction, or in a past state. Belongs to one thread.
 final class ScanSource {

@@ -4,13 +4,11 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The trigger state of one table that all steps and referential actions of a statement share.
 /// Belongs to one statement's thread.

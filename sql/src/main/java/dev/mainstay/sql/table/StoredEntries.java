@@ -5,13 +5,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the entries that one index holds for a row, and keeps the index's [EntryRecords] if it has
 /// any. Without records the entries are computed from the row. Reads the newest state, and belongs

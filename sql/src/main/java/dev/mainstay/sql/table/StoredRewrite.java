@@ -19,9 +19,6 @@ import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
 /// writes them meanwhile.

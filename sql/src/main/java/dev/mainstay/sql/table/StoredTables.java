@@ -27,13 +27,11 @@ import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the executor's nodes that scan, lock and write stored tables. All sessions share one
 /// instance.

@@ -6,11 +6,9 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The operations on stored rows that DDL needs. The caller holds the tables' locks. Errors are
 /// PostgreSQL's.

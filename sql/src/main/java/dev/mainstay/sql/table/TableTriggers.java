@@ -18,9 +18,6 @@ import dev.mainstay.sql.table.EventQueue.Identity;
 import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TypeNames;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -29,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Fires the triggers of one table for one plan step that writes to it; PostgreSQL's counterpart is
 /// `trigger.c`. Rows are arrays indexed by attribute number − 1.

@@ -11,9 +11,6 @@ import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
 /// constraints, and reports each row to [ForeignKeyChecks] and the triggers. Rows are arrays

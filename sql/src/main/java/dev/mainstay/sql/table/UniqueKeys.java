@@ -5,10 +5,8 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Locks the unique keys of one valid index for a writer, and finds the rows that have them.
 /// Belongs to one statement's thread.

@@ -6,13 +6,11 @@ import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Maintains a valid secondary index of any method. Only unique entries need locks, since no two
 /// rows share any other entry. Belongs to one statement's thread.

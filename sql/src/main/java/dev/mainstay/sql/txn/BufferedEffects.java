@@ -3,12 +3,10 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
 
 /// The effects of a large transaction, merged by key from its write buffer and its read set.
 record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEffects {

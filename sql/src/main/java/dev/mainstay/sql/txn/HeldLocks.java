@@ -11,9 +11,6 @@ import dev.mainstay.sql.txn.lock.SpilledLocks;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// What an [OwnedLocks] remembers of its locks: the modes of each key, and an undo log for
 /// savepoints. Row locks beyond a limit spill to temporary files.

@@ -10,14 +10,12 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Replicates the writes and expectations of one large transaction ahead of its commit, as intents.
 /// `statemachine/DESIGN.md` says what becomes of them. Runs on the session's thread.

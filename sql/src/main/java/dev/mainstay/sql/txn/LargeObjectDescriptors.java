@@ -2,13 +2,11 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The large objects that a transaction has open, by the numbers that `lo_open` returns. A
 /// descriptor that only reads retains the snapshot of the statement that has opened it. Not

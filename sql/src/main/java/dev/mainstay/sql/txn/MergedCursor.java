@@ -4,12 +4,10 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Merges stored rows with a transaction's own writes. The own writes are looked up again at each
 /// step, because the transaction may write while it reads.

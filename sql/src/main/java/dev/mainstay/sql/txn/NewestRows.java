@@ -2,7 +2,6 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.storage.AscendingLookup;
 import dev.mainstay.statemachine.storage.ByteCursor;
-
 import org.jspecify.annotations.Nullable;
 
 /// Reads the newest committed records of one table, for a statement that locks many rows in the

@@ -6,7 +6,6 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
-
 import org.jspecify.annotations.Nullable;
 
 /// The committed rows as of a past revision, read from the history in one view of this node's

@@ -3,12 +3,10 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Pipelines row lock requests to a remote leader, so that a statement waits for a few round trips
 /// instead of one per row. Not thread-safe.

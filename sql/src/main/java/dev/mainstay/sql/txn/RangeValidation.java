@@ -8,14 +8,12 @@ import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Validates the [ReadRanges] of a commit on the session's own node, up to a recent revision. The
 /// log then validates only the rest, because it refuses ranges from below its recent bound and

@@ -11,12 +11,10 @@ import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The replicated store as transactions use it. The server implements it on top of Raft, and tests
 /// in memory. Methods may block and are thread-safe. They fail with an `SqlException`: 57P03 if no

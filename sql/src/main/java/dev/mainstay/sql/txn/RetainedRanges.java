@@ -5,7 +5,6 @@ import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -9,11 +9,9 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Lets a statement that waited for a row lock follow the row, as PostgreSQL follows `t_ctid`. The
 /// key alone can mislead: an UPDATE may have given the row another primary key, or the row was

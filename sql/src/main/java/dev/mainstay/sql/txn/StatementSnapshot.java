@@ -1,10 +1,8 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.ReadView;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// What a statement sees: a view of the store, and its own transaction's writes of the commands
 /// before [#command]. A reader that outlasts the statement gets the snapshot from

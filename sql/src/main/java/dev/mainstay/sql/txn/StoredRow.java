@@ -1,10 +1,8 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.VersionRecords;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The stored value of a row or an index entry.
 ///

@@ -4,7 +4,6 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

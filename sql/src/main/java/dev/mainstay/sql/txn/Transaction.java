@@ -11,10 +11,8 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction: it reads a snapshot, buffers its writes, and commits as one log command that
 /// carries the writes and the [ReadSet]. Used by one thread, except for [#cancel].

@@ -5,11 +5,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.command.TxnId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Commits one transaction under the protection of its locks, and retries if the leader changes
 /// meanwhile. Runs on the session's thread.

@@ -2,12 +2,10 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The snapshots of one transaction: the active one, which the transaction's reads use, and those
 /// that open queries and large objects have retained. A view stays open for as long as one of these

@@ -10,13 +10,11 @@ import dev.mainstay.sql.spill.Version;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// The uncommitted writes of a transaction, on the heap up to a limit and then in temporary files.
 /// Supports savepoints. Not thread-safe.

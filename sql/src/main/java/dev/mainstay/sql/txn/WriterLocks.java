@@ -3,15 +3,13 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The locks that a statement takes in order to write, and gives up again if it does not write.
 /// PostgreSQL keeps no lock in these cases, so keeping one would make others wait. One thread.

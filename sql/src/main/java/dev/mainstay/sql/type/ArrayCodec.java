@@ -4,15 +4,13 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedByteStream;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The codec for arrays of one element type.
 public record ArrayCodec(PgType element) implements Codec {

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.type;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The operations of one type: text and binary input and output, comparison and hashing. Values are
 /// never null here. Codecs are stateless and thread-safe.

@@ -1,10 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A jsonb value. Numbers compare by value, whatever their scale. The arrays inside must not be
 /// modified. The constructors check for interrupts, so every loop that builds a value can be

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.type;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The keys and values of a [Json.Members]. Those of a stored row are parsed only when they are
 /// needed. Thread-safe.

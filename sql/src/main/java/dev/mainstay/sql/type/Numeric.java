@@ -3,12 +3,10 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /// A numeric value: a decimal of arbitrary precision with a display scale, or NaN, or an infinity.
 ///

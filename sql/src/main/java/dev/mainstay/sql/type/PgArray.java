@@ -1,10 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// An array: its elements in row-major order, with the length and the lower bound of each
 /// dimension. The empty array has no dimensions. The Java arrays inside must not be modified.

@@ -2,11 +2,9 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A composite value. It carries its fields' `types`, because the type `record` does not define
 /// them. `typeOid` is the oid of the composite type or of `record`.

@@ -2,14 +2,12 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// The codec for ranges of one element type.
 ///

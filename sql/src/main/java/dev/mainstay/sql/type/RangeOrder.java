@@ -4,10 +4,8 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgRange.Bound;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Compares and combines the bounds and ranges of one element type.
 public record RangeOrder(PgType element, boolean isDiscrete) {

@@ -2,7 +2,6 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.memory.NodeHeap;
-
 import java.util.function.IntUnaryOperator;
 
 /// Finds one sequence in another in linear time, by the method of Knuth, Morris and Pratt.

@@ -3,13 +3,11 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.memory.NodeHeap;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A tsquery: a tree of operators over lexemes. The empty query has no root, and matches nothing.
 ///

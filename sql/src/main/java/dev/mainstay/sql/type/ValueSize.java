@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the heap size of values.

@@ -14,12 +14,10 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Oids;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A database with a few tables, made without DDL, for tests of everything above the catalog:
 ///

@@ -1,15 +1,12 @@
 package dev.mainstay.sql.session;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.JobStatus.State;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /// What `ha.jobs` and `ha.health` show of a job's error, and to whom.
 class JobViewTest {

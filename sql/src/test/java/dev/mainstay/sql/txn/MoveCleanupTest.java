@@ -2,9 +2,8 @@ package dev.mainstay.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 
 class MoveCleanupTest {
     private static final byte[] OLD_KEY = "tabcd1".getBytes(StandardCharsets.UTF_8);

@@ -3,16 +3,14 @@ package dev.mainstay.sql.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.error.SqlException;
-
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.function.Consumer;
 
 /// The ranges of a SERIALIZABLE transaction conflict with changes of their keys, and with nothing
 /// else, however old and however many they are.

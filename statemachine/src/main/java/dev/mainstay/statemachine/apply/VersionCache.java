@@ -7,9 +7,6 @@ import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Caches the newest versions of recently used keys. Apply thread only.
 ///

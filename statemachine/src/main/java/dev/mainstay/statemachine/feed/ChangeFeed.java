@@ -2,12 +2,10 @@ package dev.mainstay.statemachine.feed;
 
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /// The [Feed] of this member: a ring buffer of the newest revisions, backed by a [ChangeSource] for
 /// older ones. The apply thread attaches stores and publishes; each cursor belongs to its reader's

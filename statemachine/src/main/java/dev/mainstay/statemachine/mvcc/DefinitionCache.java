@@ -3,11 +3,9 @@ package dev.mainstay.statemachine.mvcc;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Caches the stored records of [definitions][Keyspace#isDefinition]. One instance serves all
 /// states between two changes of a definition. A change starts a new instance, so an entry never

@@ -3,10 +3,8 @@ package dev.mainstay.statemachine.mvcc;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A cursor over the stored records as of a past revision. It merges the keys of `current` with
 /// those of `ended_key`, which lists every key deleted since. Belongs to one thread.

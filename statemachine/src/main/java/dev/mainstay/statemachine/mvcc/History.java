@@ -2,10 +2,8 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the committed transactions that one state still retains, by LSN. Valid until its
 /// [ReadView] is closed.

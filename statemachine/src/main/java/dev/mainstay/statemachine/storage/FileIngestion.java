@@ -1,19 +1,17 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.rocksdb.EnvOptions;
-import org.rocksdb.IngestExternalFileOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileWriter;
-import org.rocksdb.Status;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+import org.rocksdb.Status;
 
 /// Adds sorted rows to RocksDB as a finished file, which usually goes straight to the last level.
 /// Belongs to the writing thread, which has entered the database's lifetime.

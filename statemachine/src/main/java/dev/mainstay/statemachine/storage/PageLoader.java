@@ -1,7 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

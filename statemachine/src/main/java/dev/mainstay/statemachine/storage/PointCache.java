@@ -2,12 +2,10 @@ package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.storage.ByteReader.Peeked;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the small values of [ColumnFamily#CURRENT] that were read by key lately. An UPDATE reads
 /// its row three times: from its snapshot, under its lock, and when it is applied. Thread-safe.

@@ -1,9 +1,6 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -15,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps rows of [ColumnFamily#CURRENT] that are read repeatedly on the heap, where reading them
 /// takes no native call. Thread-safe.

@@ -2,7 +2,6 @@ package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.storage.EmptyRanges.Range;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import org.jspecify.annotations.Nullable;
 
 /// A cursor over a snapshot of [ColumnFamily#CURRENT] that jumps over [EmptyRanges], and finds new

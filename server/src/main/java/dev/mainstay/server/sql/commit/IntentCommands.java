@@ -12,10 +12,6 @@ import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Proposes the commands that stage, fold and discard the intents of large transactions.
 /// Thread-safe.

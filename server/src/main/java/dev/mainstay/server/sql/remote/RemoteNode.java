@@ -9,19 +9,16 @@ import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
-
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The server side of another node's [LinkStream]. One thread handles the requests in order, so a
 /// released lock is free for the next request. Requests that may block run on threads of their own.

@@ -2,15 +2,11 @@ package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.LeaderLocks;
 import dev.mainstay.statemachine.mvcc.ReadView;
-
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,6 +15,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The gRPC service that serves the SQL sessions of other nodes, with one [RemoteNode] for each
 /// stream. Runs on the event loop; work that may block runs on virtual threads.

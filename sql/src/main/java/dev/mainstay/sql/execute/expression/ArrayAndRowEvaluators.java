@@ -11,12 +11,10 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RecordCodec;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles the expressions that build arrays and rows, or take them apart.
 final class ArrayAndRowEvaluators {

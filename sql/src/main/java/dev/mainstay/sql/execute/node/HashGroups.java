@@ -7,12 +7,10 @@ import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The hash table of one grouping set. Once it is full, the rows of new groups are spilled to
 /// files.

@@ -8,7 +8,6 @@ import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.execute.store.RowSorter;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import org.jspecify.annotations.Nullable;
 
 /// Sorts an input that is sorted by the leading keys already, one batch at a time. A batch ends

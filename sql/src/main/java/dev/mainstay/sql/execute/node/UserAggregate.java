@@ -16,12 +16,10 @@ import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueSize;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Runs one call of a user-defined aggregate through its transition and final functions.
 /// PostgreSQL: `advance_transition_function` and `finalize_aggregate`.

@@ -9,7 +9,6 @@ import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import org.jspecify.annotations.Nullable;
 
 /// Appends the values of window functions to each input row. PostgreSQL's counterpart is

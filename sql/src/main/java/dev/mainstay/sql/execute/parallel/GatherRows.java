@@ -11,15 +11,13 @@ import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The input of an aggregate or a top-N sort that runs in parallel; PostgreSQL's counterpart is
 /// `nodeGather.c`. Belongs to the session's thread, which computes ranges like any worker.

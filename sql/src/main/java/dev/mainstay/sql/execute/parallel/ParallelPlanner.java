@@ -7,12 +7,10 @@ import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether a step runs in parallel, and with how many workers and ranges.
 public final class ParallelPlanner {

@@ -4,14 +4,12 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.memory.SqlThreads;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// The threads of parallel scans, which all sessions of the process share. Nothing waits for a
 /// worker: whoever gets none does the work itself. Thread-safe.

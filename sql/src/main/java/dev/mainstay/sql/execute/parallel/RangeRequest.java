@@ -8,12 +8,10 @@ import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The messages by which another node computes one range. A request has everything that the rows
 /// depend on, so the other node needs no session: privileges were checked by the asking node, and

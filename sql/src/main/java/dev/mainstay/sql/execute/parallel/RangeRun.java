@@ -6,12 +6,10 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.ValueSize;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// One attempt to compute a fragment for one range, without the session. The session's thread
 /// creates it, and then any one thread runs it.

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
 import org.jspecify.annotations.Nullable;
 
 /// Spills rows to several files by the hash of their key, so that each file can be processed alone.

@@ -4,11 +4,9 @@ import dev.mainstay.sql.memory.GrowthCheck;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Rows with random access by number, from 0. When they exceed the limit, chunks are spilled to a
 /// file and loaded again on demand.

@@ -2,13 +2,11 @@ package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.type.ValueSize;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A stable sort: on the heap while the rows fit, else an external merge sort. PostgreSQL's
 /// counterpart is `tuplesort.c`.

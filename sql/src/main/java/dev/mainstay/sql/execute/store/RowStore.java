@@ -3,12 +3,10 @@ package dev.mainstay.sql.execute.store;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.type.ValueSize;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps rows in insertion order for repeated reading: on the heap up to a limit, and the rest in a
 /// file. Rows may be added while it is read. PostgreSQL's counterpart is `tuplestore.c`.

@@ -1,12 +1,10 @@
 package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /// Merges sorted runs of a file.
 final class RunMerge {

@@ -2,11 +2,9 @@ package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.tuning.Thresholds;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Rows in a temporary file: appended at the end, and read from any row's offset.
 public final class SpillFile implements AutoCloseable {

@@ -10,14 +10,12 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Decodes the rows that [SpillWriter] wrote, from an array that its owner fills.
 final class SpillReader {

@@ -8,10 +8,8 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.PgArray;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Functions for the dimensions of arrays, and the containment and overlap operators.
 public final class ArrayFunctions {

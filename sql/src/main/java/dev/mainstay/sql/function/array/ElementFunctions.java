@@ -13,11 +13,9 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.ValueLimit;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Functions that find, remove or replace array elements, or fill an array. They treat NULL as
 /// equal to NULL.

@@ -9,13 +9,11 @@ import dev.mainstay.sql.service.Cluster.Node;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Functions that inspect and change the cluster's membership, and compare the members' data.
 public final class MemberFunctions {

@@ -11,11 +11,9 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.type.Interval;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's functions for WAL positions and recovery, some of which work only on a standby or
 /// only on the leader.

@@ -12,10 +12,8 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The aggregates that build JSON, such as `json_agg`.
 final class JsonAggregates {

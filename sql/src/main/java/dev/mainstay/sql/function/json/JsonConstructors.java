@@ -13,11 +13,9 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.Collections;
+import org.jspecify.annotations.Nullable;
 
 /// Functions that build JSON from SQL values.
 final class JsonConstructors {

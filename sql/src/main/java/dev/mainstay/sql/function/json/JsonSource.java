@@ -6,11 +6,9 @@ import dev.mainstay.sql.type.json.JsonNode;
 import dev.mainstay.sql.type.json.JsonNode.Kind;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A json or jsonb value that is being converted to SQL values.
 sealed interface JsonSource {

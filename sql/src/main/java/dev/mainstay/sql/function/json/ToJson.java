@@ -13,7 +13,6 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.json.JsonReader;
-
 import org.jspecify.annotations.Nullable;
 
 /// Converts SQL values to jsonb.

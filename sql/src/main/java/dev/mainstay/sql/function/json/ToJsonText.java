@@ -14,7 +14,6 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonWriter;
 import dev.mainstay.sql.type.time.IsoText;
-
 import org.jspecify.annotations.Nullable;
 
 /// Writes SQL values as json text. Each text needs a new instance.

@@ -10,11 +10,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericCodec;
-
-import org.jspecify.annotations.Nullable;
-
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /// Arithmetic, rounding and powers of numeric.
 public final class NumericFunctions {

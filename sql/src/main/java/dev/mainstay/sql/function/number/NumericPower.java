@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericScale;
-
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

@@ -1,12 +1,10 @@
 package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.memory.BoundedCache;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A compiled regular expression. Thread-safe.
 public final class Regex {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.error.Interrupts;
-
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;

@@ -8,7 +8,6 @@ import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.json.JsonNode;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

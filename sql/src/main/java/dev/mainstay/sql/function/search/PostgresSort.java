@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.error.Interrupts;
-
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

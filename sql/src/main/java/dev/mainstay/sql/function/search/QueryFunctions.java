@@ -11,12 +11,10 @@ import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.search.QueryParser;
 import dev.mainstay.sql.type.search.TsQueryCodec;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The operators and functions of tsquery that need no configuration.
 final class QueryFunctions {

@@ -13,15 +13,13 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// `ts_rank`, which weighs how often and how close together the operands occur, and `ts_rank_cd`,
 /// which weighs the covers: the shortest ranges of a document that satisfy the query.

@@ -10,11 +10,9 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.BitCodec;
 import dev.mainstay.sql.type.BitString;
 import dev.mainstay.sql.type.SubstringSearch;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Functions of bit strings: substrings, bitwise operators, shifts, and casts from and to integers.
 public final class BitFunctions {

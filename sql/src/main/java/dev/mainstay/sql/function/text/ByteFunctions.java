@@ -10,7 +10,6 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.ValueLimit;
-
 import java.util.Arrays;
 
 /// Functions of bytea: lengths, substrings and access to single bits.

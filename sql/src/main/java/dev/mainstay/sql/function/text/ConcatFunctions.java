@@ -11,11 +11,9 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.ValueLimit;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Functions that join values into one text, and that split a text.
 public final class ConcatFunctions {

@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
-
 import java.nio.charset.StandardCharsets;
 
 /// LIKE and ILIKE: `_` matches one character, `%` any number of characters, and `\` escapes the

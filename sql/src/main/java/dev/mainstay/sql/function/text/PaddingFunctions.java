@@ -8,7 +8,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Texts;
-
 import java.util.Arrays;
 
 /// Functions that pad and trim text.

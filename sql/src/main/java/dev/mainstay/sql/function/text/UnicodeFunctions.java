@@ -3,12 +3,10 @@ package dev.mainstay.sql.function.text;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import com.ibm.icu.text.Normalizer2;
-
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.CheckedChars;
-
 import java.util.HexFormat;
 import java.util.Locale;
 

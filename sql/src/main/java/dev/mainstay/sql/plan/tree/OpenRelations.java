@@ -2,7 +2,6 @@ package dev.mainstay.sql.plan.tree;
 
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-
 import java.util.stream.Stream;
 
 /// Finds the tables and indexes that PostgreSQL's executor would keep open while it runs a plan. A

@@ -3,7 +3,6 @@ package dev.mainstay.sql.plan.tree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
-
 import java.util.List;
 import java.util.Map;
 

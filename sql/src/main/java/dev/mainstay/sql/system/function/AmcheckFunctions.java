@@ -13,10 +13,8 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The functions of the extension `amcheck`. Unlike PostgreSQL's they accept an index of any
 /// method, and a partitioned index. The store has no tree whose parents could be checked, so

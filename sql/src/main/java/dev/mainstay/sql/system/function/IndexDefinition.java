@@ -10,12 +10,10 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// `pg_get_indexdef`: an index as its CREATE INDEX statement.
 record IndexDefinition(

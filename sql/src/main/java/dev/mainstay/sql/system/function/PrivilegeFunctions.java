@@ -18,10 +18,8 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueLimit;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// `has_table_privilege` and its relatives. Each has six forms: the role is the current one, a name
 /// or an oid, and the object is a name or an oid.

@@ -7,7 +7,6 @@ import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.ValueLimit;
-
 import java.util.Set;
 
 /// `pg_get_functiondef`: a routine as its CREATE statement.

@@ -2,13 +2,11 @@ package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Searches for a cycle of waiting sessions through one request, as PostgreSQL's `deadlock.c` does.
 ///

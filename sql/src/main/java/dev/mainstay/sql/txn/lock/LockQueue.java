@@ -2,15 +2,13 @@ package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import dev.mainstay.statemachine.mvcc.Key;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
 
 /// The holders of one key and the requests that wait for it, in order. Guarded by the monitor of
 /// its [LockTable].

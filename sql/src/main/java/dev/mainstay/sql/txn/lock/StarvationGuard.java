@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

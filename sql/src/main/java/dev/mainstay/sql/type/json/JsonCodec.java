@@ -4,7 +4,6 @@ import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
-
 import java.nio.charset.StandardCharsets;
 
 /// The codec of `json`, which keeps the text as it was written. SQL cannot compare json; this codec

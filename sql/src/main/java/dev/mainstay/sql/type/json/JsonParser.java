@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonLexer.Token;
-
 import java.util.List;
 
 /// Parses a JSON text, and passes its values to a [Builder].

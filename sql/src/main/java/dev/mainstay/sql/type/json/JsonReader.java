@@ -7,7 +7,6 @@ import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-
 import java.util.List;
 import java.util.function.BiFunction;
 

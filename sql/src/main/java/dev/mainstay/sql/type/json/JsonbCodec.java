@@ -8,7 +8,6 @@ import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -2,7 +2,6 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.JsonEntries;
-
 import org.jspecify.annotations.Nullable;
 
 /// The text of a jsonb object of a stored row, in which one value can be found without parsing the

@@ -2,7 +2,6 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.NumericCodec;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -7,10 +7,8 @@ import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Parses the syntax of tsquery, and the forgiving syntax of `websearch_to_tsquery`. The caller
 /// turns each word into a part of the query, so it can stem the word or drop it.

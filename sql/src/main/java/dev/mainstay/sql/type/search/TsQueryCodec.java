@@ -8,14 +8,12 @@ import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The type tsquery, as `'fat':AB & !( 'rat' <-> 'ca':* )`.
 public final class TsQueryCodec implements Codec {

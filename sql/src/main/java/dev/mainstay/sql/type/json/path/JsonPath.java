@@ -1,11 +1,9 @@
 package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.type.Json;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A jsonpath. A path from storage is parsed only when it runs, so that a path of any depth can be
 /// read, compared and dumped. Thread-safe.

@@ -6,7 +6,6 @@ import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
-
 import java.nio.charset.StandardCharsets;
 
 /// The codec of `jsonpath`. SQL cannot compare paths; this codec orders them as text.

@@ -12,12 +12,10 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
 import dev.mainstay.sql.type.json.path.PathLexer.Kind;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Parses a jsonpath. Predicates and expressions share one grammar, and [#isPredicate] then detects
 /// either in the wrong position.
