@@ -8,6 +8,7 @@ import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -30,7 +31,7 @@ public final class EntryRecords {
     private static final int MARKER = 0xFF;
     private static final int HAS_MORE = 1;
     private static final int IS_LATER = 2;
-    private static final int CHUNK_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = Thresholds.of(64 << 10, 16);
 
     private final int storage;
 
