@@ -57,6 +57,9 @@ final class ColumnDefaults {
                 if (target != null) {
                     fillValues(scope, table, column, target.expression(), true);
                 }
+                if (target != null && !isInsert) {
+                    completed.add(ofGenerated(target, column));
+                }
                 continue;
             }
             var expression =
@@ -98,9 +101,8 @@ final class ColumnDefaults {
         for (var target : targets) {
             var column = relation.column(target.attribute());
             if (column.isGenerated()) {
-                continue;
-            }
-            if (target.expression() instanceof Expr.Default) {
+                completed.add(ofGenerated(target, column));
+            } else if (target.expression() instanceof Expr.Default) {
                 var expression = of(analysis, relation, column);
                 completed.add(
                         target.with(
@@ -112,6 +114,12 @@ final class ColumnDefaults {
             }
         }
         return completed;
+    }
+
+    /// Keeps `SET column = DEFAULT` for a generated column, because it fires the column's triggers.
+    /// The writer computes the value.
+    private static Target ofGenerated(Target target, Relation.Column column) {
+        return target.with(new Expr.Const(column.type(), column.typmod(), null, 0));
     }
 
     /// Throws 428C9 for a GENERATED ALWAYS column.

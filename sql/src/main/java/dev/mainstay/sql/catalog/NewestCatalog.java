@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.txn.NewerIndexes;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +51,29 @@ public final class NewestCatalog {
             }
         }
         return objects;
+    }
+
+    /// Adds to `adjustments` that readers cannot use an index which the transaction has built.
+    static void hideIndex(
+            NewerIndexes.Build build,
+            CatalogSnapshot newest,
+            Map<Key, @Nullable CatalogObject> adjustments) {
+        var stored = newest.relation(build.table());
+        if (stored != null
+                && adjustments.getOrDefault(stored.key(), stored) instanceof Relation table) {
+            var indexes = new ArrayList<>(table.indexes());
+            indexes.replaceAll(index ->
+                    index.storage() == build.storage() ? index.unusable(index.storage()) : index);
+            adjustments.put(
+                    table.key(),
+                    with(
+                            table,
+                            table,
+                            null,
+                            table.storage(),
+                            table.columns(),
+                            List.copyOf(indexes)));
+        }
     }
 
     /// Returns whether a table's rows may have been copied to new storage. After TRUNCATE the

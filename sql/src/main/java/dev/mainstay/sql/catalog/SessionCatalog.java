@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.NewerIndexes;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.StoredRow;
@@ -10,6 +11,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -53,7 +55,12 @@ public final class SessionCatalog {
 
     /// @param seen,newest the epochs of two catalogs
     /// @param change the number of the transaction's last change, or 0
-    private record Sources(long seen, long newest, long change, Set<Integer> adopted) {}
+    private record Sources(
+            long seen,
+            long newest,
+            long change,
+            Set<Integer> adopted,
+            List<NewerIndexes.Build> builds) {}
 
     private @Nullable Merged merged;
 
@@ -110,7 +117,10 @@ public final class SessionCatalog {
         boolean seesOwnChanges =
                 change == null
                         || (own != null && seen.equals(own.snapshot) && change.equals(own.change));
-        if (seesOwnChanges && newest.epoch() <= committed(transaction).epoch()) {
+        var builds = transaction.tables().newerIndexes.afterSnapshot();
+        if (seesOwnChanges
+                && builds.isEmpty()
+                && newest.epoch() <= committed(transaction).epoch()) {
             return seen;
         }
         var sources =
@@ -118,7 +128,8 @@ public final class SessionCatalog {
                         seen.epoch(),
                         newest.epoch(),
                         change == null ? 0 : change.number,
-                        transaction.tables().adopted());
+                        transaction.tables().adopted(),
+                        builds);
         var known = merged;
         if (known == null || !known.sources.equals(sources)) {
             var written = change == null ? newest : withLastWrites(transaction, newest);
@@ -126,6 +137,7 @@ public final class SessionCatalog {
             var ofRows = isAhead ? withoutNewerTables(transaction, seen, newest) : seen;
             var objects =
                     NewestCatalog.adjustments(ofRows, written, transaction.tables().adopted());
+            builds.forEach(build -> NewestCatalog.hideIndex(build, written, objects));
             var both = written.with(objects.keySet(), objects::get, newEpoch());
             // Own objects may refer to others that the snapshot lacks.
             known = new Merged(sources, both.over(isAhead ? written : seen, written));

@@ -23,9 +23,9 @@ final class DeferrableKeys {
     private final TableLayout layout;
     private final Execution execution;
     private final ConstraintViolations violations;
-    private final ForeignKeyChecks checks;
+    private final KeyRechecks checks;
 
-    DeferrableKeys(TableLayout layout, Execution execution, ForeignKeyChecks checks) {
+    DeferrableKeys(TableLayout layout, Execution execution, KeyRechecks checks) {
         this.layout = layout;
         this.execution = execution;
         this.checks = checks;
@@ -42,7 +42,7 @@ final class DeferrableKeys {
             // they are.
             var constraint = constraint(layout.table(), keys.index());
             var identity = new Identity(Kind.UNIQUE_CHECK, constraint.oid(), layout);
-            checks.queueCheck(constraint, 0, new Action(identity, key -> check(keys, key)), values);
+            checks.add(constraint, 0, new Action(identity, key -> check(keys, key)), values);
         }
     }
 

@@ -37,7 +37,7 @@ final class ExclusionCheck implements IndexWriter {
     private final Relation.Index index;
     private final Execution execution;
     private final Transaction transaction;
-    private final ForeignKeyChecks queue;
+    private final KeyRechecks queue;
     private final ConstraintViolations violations;
     private final ExclusionLocks locks;
     private final Evaluator[] operators;
@@ -47,10 +47,7 @@ final class ExclusionCheck implements IndexWriter {
     private record Conflict(byte[] key, @Nullable Object[] values) {}
 
     ExclusionCheck(
-            TableLayout layout,
-            IndexEntryBuilder builder,
-            Execution execution,
-            ForeignKeyChecks queue) {
+            TableLayout layout, IndexEntryBuilder builder, Execution execution, KeyRechecks queue) {
         this.layout = layout;
         this.builder = builder;
         this.execution = execution;
@@ -117,7 +114,7 @@ final class ExclusionCheck implements IndexWriter {
                 new EventQueue.Action(
                         identity,
                         queued -> checkStored((byte[]) Objects.requireNonNull(queued[0])));
-        queue.queueCheck(constraint, layout.table().oid(), action, new Object[] {key});
+        queue.add(constraint, layout.table().oid(), action, new Object[] {key});
     }
 
     @Override

@@ -202,21 +202,32 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// @param moved the row's new values if an UPDATE moves it to another partition, else null
-    void deleted(TableLayout layout, @Nullable Object[] row, @Nullable Object @Nullable [] moved) {
+    /// @param isMoved whether an UPDATE moves the row to another partition; [#moved] then follows
+    void deleted(TableLayout layout, @Nullable Object[] row, boolean isMoved) {
         for (var reference : references(layout.table())) {
-            var columns = foreign(reference).columns();
-            // The row leaves a table that is referred to directly, and stays in a partitioned one.
-            boolean isUpdate =
-                    moved != null
-                            && InheritanceTree.isForReferencedPartition(
-                                    reference.child, reference.constraint);
-            queueForRemovedKey(
-                    layout,
-                    reference,
-                    values(columns, row),
-                    isUpdate ? values(columns, requireNonNull(moved)) : null);
+            if (!isMoved || !isToAncestor(reference)) {
+                var key = values(foreign(reference).columns(), row);
+                queueForRemovedKey(layout, reference, key, null);
+            }
         }
+    }
+
+    /// A row that moves to another partition stays in the partitioned table, so the keys that refer
+    /// to that table see an update.
+    ///
+    /// @param layout that of the partition which the row has left, and of both rows
+    void moved(TableLayout layout, @Nullable Object[] before, @Nullable Object[] now) {
+        for (var reference : references(layout.table())) {
+            if (isToAncestor(reference)) {
+                var columns = foreign(reference).columns();
+                queueForRemovedKey(
+                        layout, reference, values(columns, before), values(columns, now));
+            }
+        }
+    }
+
+    private static boolean isToAncestor(Reference reference) {
+        return InheritanceTree.isForReferencedPartition(reference.child, reference.constraint);
     }
 
     /// Queues the check or action for a referenced key that was updated or deleted.

@@ -278,13 +278,17 @@ final class ResultTable {
             return null;
         }
         capture(TriggerEvent.UPDATE, before, null);
-        writer.moveOut(key, before, now);
+        @Nullable Object[] old = LargeValue.resolve(before.clone(), _ -> true);
+        writer.delete(key, before, true);
         var target = root.route(moved);
         @Nullable Object[] row = target.columns.toChild(moved);
         if (!target.prepareInsert(CheckKind.UPDATED_ROW, row)) {
+            foreignKeys.moved(writer.layout(), old, columns.toChild(moved));
             return null;
         }
         target.writer.insert(row);
+        // The new partition's triggers may have changed the key.
+        foreignKeys.moved(writer.layout(), old, columns.toChild(target.columns.toParent(row)));
         target.check(CheckKind.VIEW, row);
         target.capture(TriggerEvent.UPDATE, null, row);
         return target.ofRoot(row);

@@ -149,6 +149,11 @@ public final class StoredRewrite implements TableRewrite {
                 .session()
                 .backend()
                 .runRestricted(table.owner(), () -> build(context, table, index));
+        if (index.isValid()) {
+            var from = TableLayout.prefix(table.storage());
+            var newer = context.transaction().tables().newerIndexes;
+            newer.noteBuild(table.oid(), index.storage(), from, IndexKeys.endOfPrefix(from));
+        }
     }
 
     private void build(Context context, Relation table, Relation.Index index) {
@@ -179,7 +184,10 @@ public final class StoredRewrite implements TableRewrite {
             if (index.isExclusion() && index.isValid()) {
                 var check =
                         new ExclusionCheck(
-                                layout, entries, execution, tables.foreignKeys(execution));
+                                layout,
+                                entries,
+                                execution,
+                                new KeyRechecks(tables.foreignKeys(execution)));
                 forEach(
                         table,
                         false,

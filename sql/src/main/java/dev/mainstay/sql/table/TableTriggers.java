@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// `trigger.c`. Rows are arrays indexed by attribute number − 1.
 final class TableTriggers {
 
-    /// A row's AFTER triggers fire in the order of their names. In PostgreSQL a foreign key is a
-    /// trigger too, whose name begins like this.
+    // A row's AFTER triggers fire in the order of their names. In PostgreSQL the checks of foreign
+    // keys and of deferrable keys are triggers too, whose names begin like this.
+    private static final String PRIMARY_KEY_TRIGGERS = "PK_ConstraintTrigger";
+    private static final String UNIQUE_KEY_TRIGGERS = "Unique_ConstraintTrigger";
     private static final String FOREIGN_KEY_TRIGGERS = "RI_ConstraintTrigger";
 
     private final TableLayout layout;
@@ -324,20 +326,32 @@ final class TableTriggers {
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
             @Nullable Object @Nullable [] now,
+            KeyRechecks rechecks,
             Runnable foreignKeys) {
         capture(event, before, now);
-        int next = 0;
-        for (; next < triggers.size() && precedesForeignKeys(triggers.get(next)); next++) {
-            queueAfterRow(triggers.get(next), event, before, now);
-        }
+        int next = queueUpTo(0, PRIMARY_KEY_TRIGGERS, event, before, now);
+        rechecks.queuePrimary();
+        next = queueUpTo(next, FOREIGN_KEY_TRIGGERS, event, before, now);
         foreignKeys.run();
+        next = queueUpTo(next, UNIQUE_KEY_TRIGGERS, event, before, now);
+        rechecks.queueOthers();
         for (; next < triggers.size(); next++) {
             queueAfterRow(triggers.get(next), event, before, now);
         }
     }
 
-    private static boolean precedesForeignKeys(EnabledTrigger enabled) {
-        return enabled.trigger.name().compareTo(FOREIGN_KEY_TRIGGERS) <= 0;
+    /// Queues the triggers from position `first` up to a name, and returns the next position.
+    private int queueUpTo(
+            int first,
+            String name,
+            TriggerEvent event,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now) {
+        int next = first;
+        while (next < triggers.size() && triggers.get(next).trigger.name().compareTo(name) <= 0) {
+            queueAfterRow(triggers.get(next++), event, before, now);
+        }
+        return next;
     }
 
     private void queueAfterRow(

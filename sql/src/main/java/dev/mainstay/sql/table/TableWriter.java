@@ -31,6 +31,7 @@ final class TableWriter {
     final ConstraintViolations violations;
     private final LongSupplier rowNumbers;
     private final ForeignKeyChecks foreignKeys;
+    private final KeyRechecks rechecks;
     private final LargeValueWriter largeValues;
 
     /// Null if the table has no triggers.
@@ -60,6 +61,7 @@ final class TableWriter {
         this.counts =
                 numbers.counts(execution.transaction().databaseOid()).of(layout.table().oid());
         this.foreignKeys = foreignKeys;
+        rechecks = new KeyRechecks(foreignKeys);
         transaction = execution.transaction();
         inserted = transaction.tables().insertedRows(layout.table().storage());
         violations = new ConstraintViolations(layout, execution);
@@ -84,7 +86,7 @@ final class TableWriter {
 
     /// Puts the valid btrees first, so that a duplicate key is reported before an exclusion.
     private void addIndexes(Plan.RowRules rules, Execution execution) {
-        var deferrable = new DeferrableKeys(layout, execution, foreignKeys);
+        var deferrable = new DeferrableKeys(layout, execution, rechecks);
         int btrees = 0;
         for (var keys : layout.secondary()) {
             var index = keys.index();
@@ -101,7 +103,7 @@ final class TableWriter {
                 indexes.add(new InvalidIndex(layout, builder, execution));
             }
             if (isConstraint && index.isExclusion()) {
-                indexes.add(new ExclusionCheck(layout, builder, execution, foreignKeys));
+                indexes.add(new ExclusionCheck(layout, builder, execution, rechecks));
             }
         }
     }
@@ -206,7 +208,7 @@ final class TableWriter {
         queueEvents(TriggerEvent.INSERT, key, null, row, () -> foreignKeys.inserted(layout, row));
     }
 
-    /// Queues a written row's foreign key checks and AFTER triggers.
+    /// Queues a written row's checks and AFTER triggers.
     private void queueEvents(
             TriggerEvent event,
             byte[] key,
@@ -214,10 +216,12 @@ final class TableWriter {
             @Nullable Object @Nullable [] now,
             Runnable keyChecks) {
         if (triggers == null) {
+            rechecks.queuePrimary();
             keyChecks.run();
+            rechecks.queueOthers();
         } else {
             triggers.wrote(key);
-            triggers.queueAfterRow(event, before, now, keyChecks);
+            triggers.queueAfterRow(event, before, now, rechecks, keyChecks);
         }
     }
 
@@ -323,25 +327,28 @@ final class TableWriter {
 
     /// Deletes a locked row and its index entries.
     void delete(byte[] key, @Nullable Object[] row) {
-        moveOut(key, row, null);
+        delete(key, row, false);
     }
 
-    /// Like [#delete]. If `now` is given, an UPDATE moves the row to another partition with these
-    /// values.
-    void moveOut(byte[] key, @Nullable Object[] row, @Nullable Object @Nullable [] now) {
+    /// @param isMoved whether an UPDATE moves the row to another partition
+    void delete(byte[] key, @Nullable Object[] row, boolean isMoved) {
         transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
         counts.add(Kind.DELETED);
         transaction.delete(key);
-        if (now == null) {
-            transaction.moves().deleted(key);
-        } else {
+        if (isMoved) {
             transaction.moves().leftPartition(key);
+        } else {
+            transaction.moves().deleted(key);
         }
         for (var index : indexes) {
             index.delete(key, row);
         }
         queueEvents(
-                TriggerEvent.DELETE, key, row, null, () -> foreignKeys.deleted(layout, row, now));
+                TriggerEvent.DELETE,
+                key,
+                row,
+                null,
+                () -> foreignKeys.deleted(layout, row, isMoved));
         largeValues.deleteUnused(row, null);
     }
 }

@@ -17,7 +17,8 @@
 /// - Writes of index entries: [IndexWriter], [ValidIndex], [UniqueKeys], [StoredEntries],
 ///   [EntryRecords].
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
-///   [DeferrableKeys], [ConstraintViolations], [ReplicaIdentityChecks], [CurrentTables].
+///   [DeferrableKeys], [KeyRechecks], [ConstraintViolations], [ReplicaIdentityChecks],
+///   [CurrentTables].
 /// - The index for the children of a key: [ForeignKeyIndex]. The values that an action sets:
 ///   [KeyAssignments].
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].

@@ -51,11 +51,14 @@ public final class TablesInUse {
 
     private final Map<Integer, AtomicLong> inserted = new HashMap<>();
 
+    public final NewerIndexes newerIndexes;
+
     TablesInUse(Transaction transaction, ReplicatedStore store, ReadSet readSet) {
         this.transaction = transaction;
         this.store = store;
         this.locks = transaction.locks;
         this.readSet = readSet;
+        newerIndexes = new NewerIndexes(transaction, store);
     }
 
     /// Takes ROW EXCLUSIVE on a table, as [#lockForRows] does.

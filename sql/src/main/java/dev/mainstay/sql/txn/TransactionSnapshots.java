@@ -90,6 +90,10 @@ public final class TransactionSnapshots {
         return current().view();
     }
 
+    List<ReadView> openViews() {
+        return open.stream().map(counted -> counted.view).toList();
+    }
+
     /// Returns the LSN up to which the current statement sees commits.
     public long lsn() {
         return current().view().position().lsn();

@@ -6,7 +6,7 @@
 /// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
 ///   [CommittedCursor], [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof],
 ///   [LeaderSnapshots], [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld],
-///   [PastState], [PointInTime], [LargeObjectDescriptors].
+///   [PastState], [PointInTime], [LargeObjectDescriptors], [NewerIndexes].
 /// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
 ///   [SpilledEffects], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
