@@ -96,13 +96,13 @@ class BoundPortalsTest {
         sessions.ask("commit");
         sessions.ask(
                 "create function total() returns bigint stable set work_mem = '1MB' language"
-                    + " plpgsql as 'begin return (select sum(v) from t); end'");
+                        + " plpgsql as 'begin return (select sum(v) from t); end'");
         var point = sessions.ask("select clock_timestamp()").lines().findFirst().orElseThrow();
         sessions.ask("update t set v = 1");
         sessions.ask("begin; set local ha.as_of = '" + point + "'");
         sessions.ask(
                 "declare c cursor with hold for select total(), (select v from t where id = g) from"
-                    + " generate_series(1, 2) g");
+                        + " generate_series(1, 2) g");
         assertThat(sessions.ask("set local ha.as_of = ''; select total()")).contains("\n2\n");
         assertThat(sessions.ask("fetch c")).isEqualTo("0|0\nFETCH 1\n");
         assertThat(sessions.ask("update t set v = 2; commit")).isEqualTo("UPDATE 2\nCOMMIT\n");

@@ -61,7 +61,7 @@ class RetriesTest {
         value("pg_advisory_lock(1)");
         retried(
                 "perform pg_advisory_lock(1), pg_advisory_lock_shared(2), pg_advisory_lock(3 +"
-                    + " last_value + is_called::int) from attempts");
+                        + " last_value + is_called::int) from attempts");
 
         assertThat(isFree(4)).as("the lock that only the first attempt took").isTrue();
         value("pg_advisory_unlock(1), pg_advisory_unlock_shared(2)");
@@ -129,7 +129,7 @@ class RetriesTest {
         sessions.ask("prepare old as select 1");
         retried(
                 "deallocate old; prepare new as select 2; execute 'declare c cursor with hold for"
-                    + " select 3'");
+                        + " select 3'");
 
         assertThat(value("array_agg(name) from pg_prepared_statements")).isEqualTo("{new}");
         assertThat(sessions.ask("fetch c")).startsWith("3\n");

@@ -131,7 +131,7 @@ final class ScheduleSessions implements AutoCloseable {
         return !askMonitor(
                         name,
                         "select 1 from pg_locks join pg_index on indexrelid = relation where pid ="
-                            + " %d and not granted")
+                                + " %d and not granted")
                 .isEmpty();
     }
 

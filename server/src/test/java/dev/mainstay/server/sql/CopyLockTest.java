@@ -78,11 +78,11 @@ class CopyLockTest {
             answer(
                     loader,
                     "CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'begin return null;"
-                        + " end'");
+                            + " end'");
             answer(
                     loader,
                     "CREATE TRIGGER skip INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION"
-                        + " skip()");
+                            + " skip()");
             var copies = loader.unwrap(PGConnection.class).getCopyAPI();
 
             assertThat(copies.copyIn("COPY v FROM STDIN", new StringReader("1\n2\n"))).isEqualTo(2);
