@@ -196,8 +196,12 @@ final class ModifiedRows implements Rows {
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
-            now[table.columns.inChild(plan.updated()[i]) - 1] =
-                    values[i].value(row, Evaluator.NO_ROW);
+            int column = plan.updated()[i];
+            var value = values[i].value(row, Evaluator.NO_ROW);
+            // A generated column is computed later, and must not look like a changed key here.
+            if (value != null || !plan.table().column(column).isGenerated()) {
+                now[table.columns.inChild(column) - 1] = value;
+            }
         }
         if (!table.writer.layout().hasSameKeys(before, now) && !lock.upgradeForKeyChange()) {
             return change(table, read, lock.lockNewest(read, RowLockMode.REMOVAL));
