@@ -72,6 +72,7 @@ class LongInputsTest {
                 "doubled('1') = doubled('1')",
                 "doubled('1') @> doubled('1')",
                 "jsonb_hash(doubled('1'))",
+                "to_jsonb(array_fill(1, array[50000])) @@ '$[*] < $[*]'",
                 "normalize(m) from marks",
                 "hashtext(m collate normalizing) from marks",
                 "hashtext(m collate identical) from marks",

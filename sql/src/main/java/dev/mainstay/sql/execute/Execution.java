@@ -37,7 +37,6 @@ public final class Execution implements AutoCloseable {
     private static final int STEPS_BETWEEN_CHECKS = 256;
 
     private final Env env;
-    private final Formats formats;
     private final @Nullable Transaction transaction;
     private final TableAccess tables;
     private final @Nullable Object[] arguments;
@@ -68,7 +67,6 @@ public final class Execution implements AutoCloseable {
             @Nullable Object[] arguments,
             StatementMemory memory) {
         this.env = env;
-        this.formats = env.formats();
         this.transaction = transaction;
         this.tables = tables;
         this.arguments = arguments;
@@ -134,8 +132,9 @@ public final class Execution implements AutoCloseable {
         return env;
     }
 
+    /// Returns the formats of the moment. They can change between two rows, as between two FETCHes.
     public Formats formats() {
-        return formats;
+        return env.formats();
     }
 
     public CatalogView catalog() {

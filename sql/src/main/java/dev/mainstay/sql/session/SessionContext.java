@@ -271,7 +271,7 @@ final class SessionContext {
         } else {
             rollback();
         }
-        block.start(env.statementMicros());
+        block.start(SessionClock.micros());
     }
 
     /// Whether a function is running. Unlike a procedure, a function may not end the transaction.

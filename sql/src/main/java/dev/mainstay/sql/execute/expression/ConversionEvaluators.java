@@ -31,16 +31,18 @@ final class ConversionEvaluators {
         var output = source.codec();
         var input = target.codec();
         int typmod = conversion.typmod();
-        var formats = compiler.execution.formats();
+        var execution = compiler.execution;
         Evaluator converted =
                 (left, right) -> {
                     var value = argument.value(left, right);
-                    return value == null
-                            ? null
-                            : CallEvaluators.checkHeap(
-                                    input.parse(output.format(value, formats), typmod, formats));
+                    if (value == null) {
+                        return null;
+                    }
+                    var formats = execution.formats();
+                    return CallEvaluators.checkHeap(
+                            input.parse(output.format(value, formats), typmod, formats));
                 };
-        return LazyConstant.areConstant(argument) ? new LazyConstant(converted) : converted;
+        return onceIfConstant(converted, argument, compiler);
     }
 
     private static Evaluator array(Expr.CoerceArray conversion, ExpressionCompiler compiler) {
@@ -61,6 +63,11 @@ final class ConversionEvaluators {
                     }
                     return new PgArray(elementType, array.lengths(), array.lowerBounds(), elements);
                 };
+        return onceIfConstant(converted, argument, compiler);
+    }
+
+    private static Evaluator onceIfConstant(
+            Evaluator converted, Evaluator argument, ExpressionCompiler compiler) {
         // Between two evaluations in a routine, the time zone of a cast may change.
         boolean isFixed =
                 LazyConstant.areConstant(argument) && !compiler.execution.areArgumentsVariable();

@@ -11,6 +11,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles the functions that are called without parentheses, such as `current_date` and
@@ -21,14 +22,12 @@ final class SqlValueEvaluators {
 
     static Evaluator compile(Expr.SqlValue value, ExpressionCompiler compiler) {
         var execution = compiler.execution;
-        long now = execution.formats().nowMicros();
-        return new LazyConstant(
+        Evaluator now = (_, _) -> execution.formats().nowMicros();
+        var evaluator =
                 switch (value.name()) {
                     case "current_date" -> time(execution, "timestamptz_date", Oids.DATE);
                     case "current_timestamp" ->
-                            value.typmod() < 0
-                                    ? new ConstantEvaluator(now)
-                                    : scaled(execution, "timestamptz_scale", value, now);
+                            scaled(execution, "timestamptz_scale", value, now);
                     case "localtimestamp" ->
                             scaled(execution, "timestamptz_timestamp", "timestamp_scale", value);
                     case "current_time" ->
@@ -39,7 +38,9 @@ final class SqlValueEvaluators {
                     case "current_catalog" -> name(execution, "current_database");
                     case "current_schema" -> name(execution, "current_schema");
                     default -> throw SqlException.unsupported(value.name());
-                });
+                };
+        // Between two evaluations, a routine may commit, or change its role or its time zone.
+        return execution.areArgumentsVariable() ? evaluator : new LazyConstant(evaluator);
     }
 
     private static Evaluator name(Execution execution, String source) {
@@ -56,22 +57,20 @@ final class SqlValueEvaluators {
     /// Converts the current time to another type, rounded to the requested precision.
     private static Evaluator scaled(
             Execution execution, String source, String scale, Expr.SqlValue value) {
-        var exact = time(execution, source, value.type());
-        return value.typmod() < 0
-                ? exact
-                : (left, right) ->
-                        scaled(execution, scale, value, exact.value(left, right))
-                                .value(left, right);
+        return scaled(execution, scale, value, time(execution, source, value.type()));
     }
 
     private static Evaluator scaled(
-            Execution execution, String scale, Expr.SqlValue value, @Nullable Object exact) {
-        return (_, _) ->
+            Execution execution, String scale, Expr.SqlValue value, Evaluator exact) {
+        if (value.typmod() < 0) {
+            return exact;
+        }
+        return (left, right) ->
                 call(
                         execution,
                         scale,
                         value.type(),
-                        List.of(java.util.Objects.requireNonNull(exact), value.typmod()),
+                        List.of(Objects.requireNonNull(exact.value(left, right)), value.typmod()),
                         value.type(),
                         Oids.INT4);
     }

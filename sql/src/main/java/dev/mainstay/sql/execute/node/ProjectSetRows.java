@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Computes a select list with set-returning functions. They advance together, and shorter sets are
@@ -23,7 +24,10 @@ final class ProjectSetRows implements Rows {
     private final @Nullable SetEvaluator[] sets;
     private final List<Iterator<@Nullable Object>> open = new ArrayList<>();
     private final @Nullable Object[] output;
-    private boolean isInside;
+    private final boolean[] isVolatile;
+
+    /// The input row whose sets are open; null between two input rows.
+    private @Nullable Object @Nullable [] current;
 
     ProjectSetRows(Plan.ProjectSet project, Execution execution) {
         this.execution = execution;
@@ -32,6 +36,7 @@ final class ProjectSetRows implements Rows {
         values = new @Nullable Evaluator[width];
         sets = new @Nullable SetEvaluator[width];
         output = new @Nullable Object[width];
+        isVolatile = new boolean[width];
         for (int i = 0; i < width; i++) {
             open.add(Collections.emptyIterator());
             var expression = project.expressions().get(i);
@@ -39,6 +44,7 @@ final class ProjectSetRows implements Rows {
                 sets[i] = Evaluators.compileSet(expression, execution);
             } else {
                 values[i] = Evaluators.compile(expression, execution);
+                isVolatile[i] = VolatileCalls.areIn(expression, execution);
             }
         }
     }
@@ -47,55 +53,52 @@ final class ProjectSetRows implements Rows {
     public @Nullable Object @Nullable [] next() {
         while (true) {
             execution.checkCancelled();
-            if (isInside && advance()) {
-                return output;
-            }
-            var row = input.next();
+            boolean isFirst = current == null;
+            var row = current == null ? input.next() : current;
             if (row == null) {
-                isInside = false;
                 return null;
             }
-            begin(row);
+            current = advance(row, isFirst) ? row : null;
+            if (current != null) {
+                return output;
+            }
         }
     }
 
-    /// Starts the sets for an input row. The other expressions are computed once, and only if a set
-    /// is not empty.
-    private void begin(@Nullable Object[] row) {
-        boolean hasRows = false;
-        for (int i = 0; i < output.length; i++) {
-            var set = sets[i];
-            if (set != null) {
-                var begun = set.values(row, Evaluator.NO_ROW);
-                open.set(i, begun);
-                hasRows |= begun.hasNext();
-            }
-        }
-        for (int i = 0; hasRows && i < output.length; i++) {
-            var value = values[i];
-            if (value != null) {
-                output[i] = value.value(row, Evaluator.NO_ROW);
-            }
-        }
-        isInside = hasRows;
-    }
-
-    private boolean advance() {
+    /// Computes the next row for the current input row, from left to right. Returns false if all
+    /// sets have ended. As in PostgreSQL, volatile expressions are computed in that last round too.
+    private boolean advance(@Nullable Object[] row, boolean isFirst) {
         boolean hasRow = false;
         for (int i = 0; i < output.length; i++) {
-            if (sets[i] != null) {
+            var call = sets[i];
+            if (call != null) {
+                if (isFirst) {
+                    open.set(i, call.values(row, Evaluator.NO_ROW));
+                }
                 var set = open.get(i);
                 boolean hasNext = set.hasNext();
                 output[i] = hasNext ? set.next() : null;
                 hasRow |= hasNext;
+            } else if (isVolatile[i]) {
+                compute(i, row);
+            }
+        }
+        // The other expressions are computed once, and only if a set is not empty.
+        for (int i = 0; isFirst && hasRow && i < output.length; i++) {
+            if (sets[i] == null && !isVolatile[i]) {
+                compute(i, row);
             }
         }
         return hasRow;
     }
 
+    private void compute(int column, @Nullable Object[] row) {
+        output[column] = Objects.requireNonNull(values[column]).value(row, Evaluator.NO_ROW);
+    }
+
     @Override
     public void rewind() {
-        isInside = false;
+        current = null;
         input.rewind();
     }
 

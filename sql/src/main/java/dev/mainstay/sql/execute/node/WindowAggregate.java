@@ -2,11 +2,8 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.FrameExclusion;
-import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +30,7 @@ final class WindowAggregate implements WindowFunction {
             WindowFrame frame,
             Execution execution) {
         // A volatile argument would remove another value than it added.
-        boolean isVolatile = ExprTree.contains(call, part -> isVolatile(part, execution));
+        boolean isVolatile = VolatileCalls.areIn(call, execution);
         UserAggregate.checkWindow(call.function(), execution.catalog());
         step =
                 new AggregateStep(
@@ -55,18 +52,6 @@ final class WindowAggregate implements WindowFunction {
         this.frame = frame;
         limit = execution.memory().work();
         canRemove = !isVolatile;
-    }
-
-    private static boolean isVolatile(Expr expression, Execution execution) {
-        return switch (expression) {
-            case Expr.FunctionCall _, Expr.OperatorCall _, Expr.ScalarArrayCall _ ->
-                    ProcedureCatalog.get(execution.catalog(), ExprTree.function(expression))
-                                    .volatility()
-                            == Volatility.VOLATILE;
-            case Expr.SubPlan subPlan -> subPlan.isVolatile();
-            case Expr.NextValue _ -> true;
-            default -> false;
-        };
     }
 
     @Override

@@ -18,6 +18,7 @@
 ///   [WindowValueFunctions].
 /// - Partitions and inheritance children: [ChildRows].
 /// - One range of a parallel scan: [RangeSteps].
+/// - Expressions whose value a step must not reuse: [VolatileCalls].
 @NullMarked
 package dev.mainstay.sql.execute.node;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json.path;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.regex.Regex;
 import dev.mainstay.sql.type.Json;
@@ -130,6 +131,7 @@ final class PathPredicates {
         boolean isUnknown = false;
         for (var a : lefts) {
             for (var b : rights) {
+                Interrupts.check();
                 var answer = test.test(a, b);
                 if (answer == null) {
                     if (!run.isLax) {
