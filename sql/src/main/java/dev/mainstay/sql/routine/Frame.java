@@ -30,6 +30,9 @@ final class Frame implements AutoCloseable, CallStack.Entry {
     /// The compiled evaluator of each [RoutineExpression], by the expression's number.
     final @Nullable Evaluator[] evaluators;
 
+    /// The analysis from which each of the `evaluators` was compiled.
+    final @Nullable Expr[] analyses;
+
     /// The label of the EXIT or CONTINUE in progress.
     @Nullable String label;
 
@@ -64,6 +67,7 @@ final class Frame implements AutoCloseable, CallStack.Entry {
         this.results = results;
         values = new @Nullable Object[code.slots()];
         evaluators = new @Nullable Evaluator[code.expressions()];
+        analyses = new @Nullable Expr[code.expressions()];
         step = code.body();
     }
 

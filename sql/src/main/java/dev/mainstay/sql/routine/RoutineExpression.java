@@ -17,7 +17,9 @@ import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.NamedTypes;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An expression in a routine. A simple expression is evaluated directly; any other, such as one
@@ -41,6 +43,11 @@ final class RoutineExpression {
     private Map<Integer, NamedTypes> shapes = Map.of();
     private @Nullable EmbeddedSql command;
     private int type;
+
+    /// The catalog's epoch and search path under which `expression` was analyzed.
+    private long epoch;
+
+    private List<Integer> path = List.of();
 
     /// @param number the index among the routine's expressions
     RoutineExpression(String text, VariableScope names, int number, int wanted, int typmod) {
@@ -72,10 +79,19 @@ final class RoutineExpression {
 
     /// Returns true if the expression can be evaluated without running a query.
     boolean isSimple(Frame frame) {
-        if (command == null && expression == null) {
+        if (command == null && !isAnalyzed(frame)) {
             analyze(frame);
         }
         return command == null;
+    }
+
+    /// Returns false if a name in the expression may mean something else by now.
+    private boolean isAnalyzed(Frame frame) {
+        var catalog = frame.catalog();
+        return expression != null
+                && epoch == catalog.epoch()
+                && path.equals(catalog.searchPath())
+                && RecordShapes.stillMatch(shapes, frame.values);
     }
 
     private static RawStmt parse(String text) {
@@ -141,24 +157,22 @@ final class RoutineExpression {
         return value(frame) instanceof Boolean truth && truth;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     @Nullable Object value(Frame frame) {
+        if (!isSimple(frame)) {
+            return runAsQuery(frame);
+        }
+        var known = Objects.requireNonNull(expression);
         var evaluator = frame.evaluators[number];
-        if (evaluator == null || !RecordShapes.stillMatch(shapes, frame.values)) {
-            evaluator = compile(frame);
+        if (evaluator == null || frame.analyses[number] != known) {
+            evaluator = compile(folded(known, frame), frame);
+            frame.analyses[number] = known;
             frame.evaluators[number] = evaluator;
         }
         return evaluator.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
     }
 
-    private Evaluator compile(Frame frame) {
-        if (command == null
-                && (expression == null || !RecordShapes.stillMatch(shapes, frame.values))) {
-            analyze(frame);
-        }
-        var known = expression == null ? null : folded(expression, frame);
-        if (known == null) {
-            return (_, _) -> runAsQuery(frame);
-        }
+    private static Evaluator compile(Expr known, Frame frame) {
         var evaluator = frame.compile(known);
         if (!callsStableFunction(known, frame.catalog())) {
             return evaluator;
@@ -213,6 +227,8 @@ final class RoutineExpression {
                 throw addContext(e);
             }
             shapes = seen.used();
+            epoch = frame.catalog().epoch();
+            path = frame.catalog().searchPath();
         }
         if (expression == null) {
             command = new EmbeddedSql(SELECT + text, query);

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.CatalogSnapshot;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.StatementSnapshot;
 import java.util.function.Supplier;
@@ -17,10 +15,7 @@ final class OpenQuery implements Rows {
     private final Engine.Prepared plan;
     private final Rows rows;
     private final StatementSnapshot snapshot;
-    private CatalogView catalog;
-
-    /// The settings' count of changes when the catalog got its search path.
-    private int settingChanges;
+    private final StatementCatalog catalog;
 
     /// The value of `ha.as_of` that has chosen the catalog.
     private final String point;
@@ -32,8 +27,7 @@ final class OpenQuery implements Rows {
         this.context = context;
         this.plan = plan;
         this.rows = rows;
-        catalog = context.view();
-        settingChanges = context.settings.changes();
+        catalog = context.env.statementCatalog();
         point = context.asOf.point;
         var retained = context.transaction().snapshots().retain();
         snapshot = retained;
@@ -60,12 +54,6 @@ final class OpenQuery implements Rows {
     public @Nullable Object @Nullable [] next() {
         if (isClosed) {
             return null;
-        }
-        if (settingChanges != context.settings.changes()
-                && catalog instanceof CatalogSnapshot known) {
-            // Settings are not part of a snapshot: functions use the search path of the moment.
-            settingChanges = context.settings.changes();
-            catalog = new SearchPath(context).apply(known);
         }
         return context.env.call(catalog, point, nextInSnapshot);
     }

@@ -246,7 +246,7 @@ final class SessionContext {
                     return code.get();
                 };
         try {
-            return env.call(view(), asOf.point, () -> snapshots.callNested(nested));
+            return env.call(env.statementCatalog(), asOf.point, () -> snapshots.callNested(nested));
         } finally {
             isInside = wasInside;
             isViewFixed = wasFixed;

@@ -25,7 +25,7 @@ final class SessionEnv implements Env {
     private @Nullable Transaction transaction;
 
     /// The current statement's catalog; null until it is first needed.
-    private @Nullable CatalogView view;
+    private @Nullable StatementCatalog view;
 
     private long statementMicros;
     private boolean isQuiet;
@@ -51,7 +51,7 @@ final class SessionEnv implements Env {
     }
 
     /// Runs `work` under a catalog, and under the value of `ha.as_of` that belongs to the catalog.
-    <T extends @Nullable Object> T call(CatalogView catalog, String point, Supplier<T> work) {
+    <T extends @Nullable Object> T call(StatementCatalog catalog, String point, Supplier<T> work) {
         var outerView = view;
         var outerPoint = context.asOf.point;
         view = catalog;
@@ -95,13 +95,18 @@ final class SessionEnv implements Env {
     /// command that takes no snapshot, such as SET or FETCH, can resolve names at any time.
     @Override
     public CatalogView catalog() {
+        return statementCatalog().get();
+    }
+
+    StatementCatalog statementCatalog() {
         var known = view;
         if (known == null) {
-            known =
+            var catalog =
                     path.apply(
                             transaction == null
                                     ? context.node.currentCatalog(context.databaseOid)
                                     : catalogOf(transaction));
+            known = new StatementCatalog(context, catalog);
             view = known;
         }
         return known;
@@ -147,7 +152,7 @@ final class SessionEnv implements Env {
 
     @Override
     public void overrideCatalog(CatalogView changed) {
-        view = changed;
+        view = new StatementCatalog(context, changed);
     }
 
     @Override

@@ -12,8 +12,9 @@
 /// - Utility statements: the classes named `…Command` and `…Commands`, [EmptyTableLoad],
 ///   [AlterNode].
 /// - Session state: [SessionContext], [SessionState], [SessionEnv], [SeededRandom], [SessionRole],
-///   [InitialSettings], [SearchPath], [ReadMode], [SessionAsOf], [TemporarySchema],
-///   [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects], [SessionCursorPositions].
+///   [InitialSettings], [SearchPath], [StatementCatalog], [ReadMode], [SessionAsOf],
+///   [TemporarySchema], [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects],
+///   [SessionCursorPositions].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
 ///   [LostCommitReport], [StatementAttempt].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],

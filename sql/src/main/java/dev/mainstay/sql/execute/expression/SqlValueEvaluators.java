@@ -26,8 +26,7 @@ final class SqlValueEvaluators {
         var evaluator =
                 switch (value.name()) {
                     case "current_date" -> time(execution, "timestamptz_date", Oids.DATE);
-                    case "current_timestamp" ->
-                            scaled(execution, "timestamptz_scale", value, now);
+                    case "current_timestamp" -> scaled(execution, "timestamptz_scale", value, now);
                     case "localtimestamp" ->
                             scaled(execution, "timestamptz_timestamp", "timestamp_scale", value);
                     case "current_time" ->
