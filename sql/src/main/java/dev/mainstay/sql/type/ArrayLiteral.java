@@ -149,12 +149,13 @@ final class ArrayLiteral {
         int digits = at;
         long value = 0;
         while (at < text.length() && Ascii.isDigit(text.charAt(at))) {
-            value = Math.min(value * 10 + text.charAt(at++) - '0', Integer.MAX_VALUE);
+            value = Math.min(value * 10 + text.charAt(at++) - '0', 1L << 31);
         }
         if (at == digits) {
             throw malformed("\"[\" must introduce explicitly-specified array dimensions.");
         }
-        return (int) (text.charAt(start) == '-' ? -value : value);
+        return Math.clamp(
+                text.charAt(start) == '-' ? -value : value, Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     private void readContents() {

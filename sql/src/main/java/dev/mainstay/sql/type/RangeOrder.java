@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// Compares and combines the bounds and ranges of one element type.
 public record RangeOrder(PgType element, boolean isDiscrete) {
 
+    /// The last date, 5874897-12-31, in days since 2000-01-01.
+    private static final int LAST_DAY = 2_145_031_948;
+
     /// Compares two bounds. An exclusive lower bound lies just after its value, and an exclusive
     /// upper bound just before it.
     public int compare(Bound a, Bound b) {
@@ -77,7 +80,7 @@ public record RangeOrder(PgType element, boolean isDiscrete) {
                         && (day == Integer.MAX_VALUE || day == Integer.MIN_VALUE));
     }
 
-    private static Object next(@Nullable Object value) {
+    private Object next(@Nullable Object value) {
         if (value instanceof Long number) {
             if (number == Long.MAX_VALUE) {
                 throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "bigint out of range");
@@ -85,6 +88,9 @@ public record RangeOrder(PgType element, boolean isDiscrete) {
             return number + 1;
         }
         int number = (int) Objects.requireNonNull(value);
+        if (element.oid() == Oids.DATE && number >= LAST_DAY) {
+            throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "date out of range");
+        }
         if (number == Integer.MAX_VALUE) {
             throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "integer out of range");
         }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.type.TsQuery;
+import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.ValueSize;
 import dev.mainstay.sql.type.search.QueryParser;
 import dev.mainstay.sql.type.search.QueryPart;
@@ -99,7 +100,9 @@ final class TextQuery {
                                 QueryPart.of(
                                         new TsQuery.Operand(
                                                 lexeme, operand.weights(), operand.isPrefix()));
-                        part = part == null ? next : part.join(operator, 1 + stopWords, next);
+                        // A greater distance would not be accepted as input again.
+                        int distance = Math.min(1 + stopWords, TsVector.POSITION_MAX - 1);
+                        part = part == null ? next : part.join(operator, distance, next);
                         stopWords = 0;
                     }
                 });

@@ -145,7 +145,9 @@ final class DateTimeWriter {
     /// @param hasMinutes whether minutes are written even if they are 0
     static void offset(StringBuilder out, int offset, boolean hasMinutes) {
         int seconds = Math.abs(offset);
-        two(out.append(offset < 0 ? '-' : '+'), seconds / 3600);
+        int hours = seconds / 3600;
+        // AT TIME ZONE can give a timetz an offset of 100 hours or more.
+        out.append(offset < 0 ? '-' : '+').append(hours < 10 ? "0" : "").append(hours);
         if (seconds % 3600 != 0 || hasMinutes) {
             two(out.append(':'), seconds / 60 % 60);
         }
