@@ -22,17 +22,18 @@ class LongInputsTest {
         var answer =
                 session.ask(
                         """
-                                create table t as select repeat('a', 4000000) s, repeat('a', 2000000) || 'b' part;
-                                create table marks as select 'a' || repeat(U&'\\0301\\0316', 1000000) m;
-                                create collation normalizing
+                        create table t as
+                          select repeat('a', 4000000) s, repeat('a', 2000000) || 'b' part;
+                        create table marks as select 'a' || repeat(U&'\\0301\\0316', 1000000) m;
+                        create collation normalizing
                           (provider = icu, locale = 'und-u-kk-true', deterministic = false);
                         create collation identical
                           (provider = icu, locale = 'und-u-ks-identic', deterministic = false);
                         select normalize('a') < 'b' collate normalizing;
-                                create function doubled(v jsonb) returns jsonb language plpgsql as $$ begin
-                                  for i in 1..60 loop v := jsonb_build_array(v, v); end loop;
-                                  return v;
-                                end $$\
+                        create function doubled(v jsonb) returns jsonb language plpgsql as $$ begin
+                          for i in 1..60 loop v := jsonb_build_array(v, v); end loop;
+                          return v;
+                        end $$\
                         """);
         assertThat(answer).doesNotContain("!");
     }
@@ -73,16 +74,27 @@ class LongInputsTest {
                 "doubled('1') @> doubled('1')",
                 "jsonb_hash(doubled('1'))",
                 "to_jsonb(array_fill(1, array[50000])) @@ '$[*] < $[*]'",
-                "normalize(m) from marks",
-                "hashtext(m collate normalizing) from marks",
-                "hashtext(m collate identical) from marks",
-                "hashtext(repeat(U&'\\0F71', 1000000) collate identical)",
-                "m || 'a' < m || 'b' collate normalizing from marks",
                 "gcd(7 ^ 150000::numeric, 3 ^ 270000::numeric)"
             })
     void slowCalls_areCanceled(String query) {
         session.ask("set statement_timeout = '150ms'");
 
         assertThat(session.ask("select " + query)).startsWith("! 57014 ");
+    }
+
+    /// ICU may be quick for these texts or take hours, which the test's time limit would show.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "normalize(m) from marks",
+                "hashtext(m collate normalizing) from marks",
+                "hashtext(m collate identical) from marks",
+                "hashtext(repeat(U&'\\0F71', 1000000) collate identical)",
+                "m || 'a' < m || 'b' collate normalizing from marks"
+            })
+    void callsOfIcu_endOrAreCanceled(String query) {
+        session.ask("set statement_timeout = '150ms'");
+
+        assertThat(session.ask("select " + query)).containsPattern("^! 57014 |\\nSELECT 1\\n$");
     }
 }

@@ -46,11 +46,19 @@ final class IndexEntryBuilder {
     @SuppressWarnings("ReferenceEquality") // `now` began as a copy of `before`
     boolean hasSameInputs(@Nullable Object[] before, @Nullable Object[] now) {
         for (int i = 0; i < before.length; i++) {
-            if (before[i] != now[i] && reads(i) && !TableLayout.isSame(before[i], now[i])) {
+            if (before[i] != now[i] && reads(i) && !isKnownSame(before[i], now[i])) {
                 return false;
             }
         }
         return true;
+    }
+
+    /// Does not read a large value only to compare it with the value that replaces it.
+    private static boolean isKnownSame(@Nullable Object before, @Nullable Object now) {
+        if (before instanceof LargeValue large && !large.isRead()) {
+            return large.equals(now);
+        }
+        return TableLayout.isSame(before, now);
     }
 
     /// Returns whether the index needs the column at this position of the row.

@@ -242,8 +242,23 @@ public final class SampleCatalog {
             int next = oid + 1000 + 1000 * indexes.size();
             indexes.add(
                     new Index(
-                            next, index, next, parts, List.of(), unique, primary, true, where, true,
-                            true, "btree", Map.of(), false, List.of(), List.of(), false));
+                            next,
+                            index,
+                            next,
+                            parts,
+                            List.of(),
+                            unique,
+                            primary,
+                            true,
+                            where,
+                            true,
+                            true,
+                            "btree",
+                            Map.of(),
+                            false,
+                            List.of(),
+                            List.of(),
+                            where != null));
             return this;
         }
 

@@ -33,6 +33,7 @@ final class PathParser {
     private final PathLexer lexer;
     private final boolean isLimited;
     private int depth;
+    private int signs;
     private int filters;
     private int subscripts;
 
@@ -96,16 +97,14 @@ final class PathParser {
         return node;
     }
 
-    /// Counts a level of recursion. A level of the tree is written with up to two, as in `-(…)`.
-    private void enter() {
-        depth++;
-        if (isLimited) {
-            Nesting.JSON_PATH.check(depth / 2);
-        }
+    /// Counts a level of recursion. Parentheses and signs are counted apart, because `-(…)` is one
+    /// level of the tree.
+    private int deeper(int levels) {
+        return isLimited ? Nesting.JSON_PATH.check(levels + 1) : levels + 1;
     }
 
     private Node or() {
-        enter();
+        depth = deeper(depth);
         var left = and();
         while (lexer.is("||")) {
             predicate(left);
@@ -220,10 +219,10 @@ final class PathParser {
         if (!isMinus && !lexer.is("+")) {
             return chain();
         }
-        enter();
+        signs = deeper(signs);
         lexer.next();
         var argument = expression(sign());
-        depth--;
+        signs--;
         if (argument instanceof Literal(Json.Numeral(var number))) {
             return isMinus ? new Literal(new Json.Numeral(number.negate())) : argument;
         }
