@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.service.OneNodeCluster;
@@ -42,14 +43,12 @@ class IndexUpgradeTest {
         return client.ask(session, text);
     }
 
-    private List<String> upgradeAfter(String text) {
+    private void upgradeAfter(String text) {
         replica.setFormat(2);
         assertThat(ask(text + "; set enable_seqscan = off")).doesNotContain("!");
         replica.setFormat(Feature.NEWEST_FORMAT);
-        var report = new ArrayList<String>();
-        upgrade.run(report::add);
+        upgrade.run(_ -> {});
         assertThat(upgrade.isNeeded()).isFalse();
-        return report;
     }
 
     @Test
@@ -120,19 +119,24 @@ class IndexUpgradeTest {
 
     @Test
     void anIndexWithDuplicates_isInvalid_untilReindexSucceeds() {
-        var report =
-                upgradeAfter(
-                        """
-                        create table t (id int, c bpchar unique);
-                        insert into t values (1, E'a \\n'), (2, E'a \\n ')
-                        """);
+        replica.setFormat(2);
+        ask("create table t (id int, c bpchar unique)");
+        ask("insert into t values (1, E'a \\n'), (2, E'a \\n ')");
+        replica.setFormat(Feature.NEWEST_FORMAT);
         var isValid = "select indisvalid from pg_index where indrelid = 't'::regclass";
 
-        assertThat(report).singleElement().asString().startsWith("index public.t_c_key is invalid");
+        var restarted = new IndexUpgrade(transactions, sessions, new TextClient());
+        for (var leader : List.of(upgrade, upgrade, restarted)) {
+            assertThat(leader.isNeeded()).isTrue();
+            assertThatThrownBy(() -> leader.run(_ -> {}))
+                    .hasMessageStartingWith("index public.t_c_key of database postgres is invalid")
+                    .hasMessageContaining("Key (c)=(a");
+        }
         assertThat(ask(isValid)).startsWith("f\n");
         assertThat(ask("select count(*) from t where c = E'a \\n'")).startsWith("2\n");
         assertThat(ask("delete from t where id = 2; reindex table t")).doesNotContain("!");
         assertThat(ask(isValid)).startsWith("t\n");
+        assertThat(upgrade.isNeeded()).isFalse();
     }
 
     @Test

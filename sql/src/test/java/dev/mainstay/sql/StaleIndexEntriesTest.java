@@ -1,6 +1,7 @@
 package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.service.OneNodeCluster;
@@ -12,9 +13,13 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Expression and partial indexes of format 3, which have no records and may hold stale entries.
 class StaleIndexEntriesTest {
@@ -58,6 +63,25 @@ class StaleIndexEntriesTest {
         upgrade.run(report::add);
         assertThat(upgrade.isNeeded()).isFalse();
         return report;
+    }
+
+    /// Runs an upgrade that fails with these words, and returns what it has reported.
+    private List<String> failingUpgrade(IndexUpgrade leader, String... words) {
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        var report = new ArrayList<String>();
+        assertThat(leader.isNeeded()).isTrue();
+        assertThatThrownBy(() -> leader.run(report::add))
+                .hasMessageContainingAll(words)
+                .hasMessageNotContaining("_ccnew");
+        return report;
+    }
+
+    /// Gives a new table two rows of one day, which its indexes hold under different days.
+    private void insertHiddenDuplicates(String table) {
+        run("insert into %s values (1, '2030-01-01 23:00Z')".formatted(table));
+        run("set timezone = 'Asia/Tokyo'");
+        run("insert into %s values (2, '2030-01-01 23:00Z')".formatted(table));
+        run("set timezone = 'UTC'");
     }
 
     /// Row 1 is deleted, row 2 has another tenant and row 3 another time, and their entries stay.
@@ -175,6 +199,129 @@ class StaleIndexEntriesTest {
         assertThat(ask("reindex index concurrently stay_int4range_excl")).startsWith("! 0A000");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "exclude using btree (day_of(at) with =)",
+                "exclude using hash (day_of(at) with =) deferrable",
+                "exclude using gist (int4range((day_of(at) - '2030-01-01') * 99, (day_of(at) -"
+                    + " '2030-01-01') * 99 + 1) with &&)",
+                "exclude (at with =) where (day_of(at) = '2030-01-01')",
+                "unique"
+            })
+    void aViolatedConstraint_failsEveryRun_untilItIsRepaired(String constraint) {
+        run("create table d (id int primary key, at timestamptz)");
+        run(
+                constraint.equals("unique")
+                        ? "create unique index one on d (day_of(at))"
+                        : "alter table d add constraint one " + constraint);
+        insertHiddenDuplicates("d");
+        String[] words = {
+            "index public.one of database postgres may lack rows", "\"one\": Key (", "2030-01-01"
+        };
+
+        assertThat(failingUpgrade(upgrade, words)).hasSize(3);
+        assertThat(failingUpgrade(upgrade, words)).as("attempts of the second run").isEmpty();
+        var restarted = new IndexUpgrade(transactions, sessions, new TextClient());
+        assertThat(failingUpgrade(restarted, words)).hasSize(1);
+        assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
+
+        run("delete from d where id = 2");
+        run("reindex index concurrently one");
+        assertThat(upgrade.isNeeded()).isFalse();
+        assertThat(ask("insert into d values (2, '2030-01-01 23:00Z')")).startsWith("! 23");
+    }
+
+    @Test
+    void eachFailedIndex_isNamed_untilItIsDropped() {
+        run("create table d (id int, at timestamptz); create unique index one on d (day_of(at))");
+        insertHiddenDuplicates("d");
+        run("create database copy template postgres");
+        failingUpgrade(upgrade, "2 indexes", "one of database postgres", "one of database copy");
+
+        run("drop database copy");
+        run("alter index one rename to two");
+        assertThat(failingUpgrade(upgrade, "index public.two of database postgres")).isEmpty();
+        run("drop index two");
+        assertThat(upgrade.isNeeded()).isFalse();
+    }
+
+    @Test
+    void aValueThatMovesBetweenRows_isNoConflict_whileAConstraintIsRebuilt() {
+        run(
+                """
+                create table d (id int primary key, n int, exclude (abs(n) with =));
+                insert into d select g, g from generate_series(1, 2000) g
+                """);
+        var rotate =
+                """
+                update d set n = n + 5000 where id in (1999, 2000);
+                update d set n = 8999 - n where id in (1999, 2000)
+                """;
+        var isDone = new AtomicBoolean();
+        var answers = new TextClient();
+        try (var writer = sessions.open(new Login("postgres", true, "postgres"), answers)) {
+            var writes =
+                    CompletableFuture.runAsync(() -> {
+                        while (!isDone.get()) {
+                            assertThat(answers.ask(writer, rotate)).doesNotContain("!");
+                        }
+                    });
+            try {
+                assertThat(upgrade()).hasSize(3).allMatch(line -> line.contains("is rebuilt"));
+            } finally {
+                isDone.set(true);
+                writes.join();
+            }
+        }
+    }
+
+    @Test
+    void aWriter_findsItsConflictInTheCopy_whileAConstraintIsRebuilt() {
+        run("create table d (id int, at timestamptz, constraint one exclude (day_of(at) with =))");
+        insertHiddenDuplicates("d");
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        assertThat(ask("reindex index concurrently one")).startsWith("! 23P01");
+
+        run("delete from d where id = 1");
+        assertThat(ask("insert into d values (3, '2030-01-01 10:00Z')")).startsWith("! 23P01");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"55000", "U0001", "XX000", "40001", "53200", "57014"})
+    void whateverAFunctionRaises_itsRowCanBeCorrectedOrDeleted(String code) {
+        run(
+                """
+                create table banned (id int);
+                create function checked(int) returns int immutable language plpgsql as $$ begin
+                    if $1 in (select id from public.banned) then raise sqlstate '%s'; end if;
+                    return $1; end $$;
+                create index checks on t (checked(id)); insert into banned values (4), (5)
+                """
+                        .formatted(code));
+        failingUpgrade(upgrade, "index public.checks of database postgres may lack rows", code);
+
+        assertThat(ask("update t set id = 6 where id = 4")).isEqualTo("UPDATE 1\n");
+        assertThat(ask("delete from t where id = 5")).isEqualTo("DELETE 1\n");
+    }
+
+    @Test
+    void aLockTimeoutInAFunction_failsTheDelete() {
+        run(
+                """
+                create table divisor as select 1 as n;
+                create function part(int) returns int immutable language plpgsql
+                    as 'begin return $1 / (select n from public.divisor); end';
+                create index parts on t (part(id))
+                """);
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        try (var other = sessions.open(new Login("postgres", true, "postgres"), client)) {
+            client.ask(other, "begin; lock divisor");
+            run("set lock_timeout = 1");
+            assertThat(ask("delete from t where id = 5")).startsWith("! 55P03");
+        }
+    }
+
     @Test
     void anIndexThatCannotBeBuilt_staysInUse_andItsRowsCanBeDeleted() {
         run(
@@ -184,7 +331,7 @@ class StaleIndexEntriesTest {
                     as 'begin return $1 / (select n from public.divisor); end';
                 create index parts on t (tenant, part(id)); update divisor set n = 0
                 """);
-        assertThat(upgrade()).anyMatch(line -> line.startsWith("index public.parts may lack rows"));
+        failingUpgrade(upgrade, "index public.parts of database postgres may lack rows");
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
         assertThat(ask("delete from t where id = 4")).isEqualTo("DELETE 1\n");
         assertThat(values("select id from t where tenant in (4, 5)")).isEqualTo("5");
@@ -198,7 +345,8 @@ class StaleIndexEntriesTest {
             run("set lock_timeout = 1");
             assertThat(ask("reindex index concurrently by_day")).startsWith("! 55P03");
         }
-        assertThat(upgrade().getFirst()).startsWith("index public.by_day_ccnew was left");
+        assertThat(upgrade().getFirst())
+                .startsWith("index public.by_day_ccnew of database postgres was left");
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
     }
 

@@ -36,6 +36,10 @@ public final class KeyVersions {
         return hasFaultyKeys(part, catalog) || !part.collator().isCurrent();
     }
 
+    public static boolean hasFaultyKeys(Index index, CatalogView catalog) {
+        return index.parts().stream().anyMatch(part -> hasFaultyKeys(part, catalog));
+    }
+
     private static boolean hasFaultyKeys(Part part, CatalogView catalog) {
         return part.keyVersion() == 0
                 && contains(part.type(), type -> needsVersion1(type, catalog), catalog);
@@ -93,10 +97,7 @@ public final class KeyVersions {
         return catalog.relations().stream()
                 .filter(table -> table.session() == 0)
                 .flatMap(table -> table.indexes().stream())
-                .filter(index ->
-                        index.isValid()
-                                && index.parts().stream()
-                                        .anyMatch(part -> hasFaultyKeys(part, catalog)))
+                .filter(index -> index.isValid() && hasFaultyKeys(index, catalog))
                 .toList();
     }
 }

@@ -112,6 +112,9 @@ public final class ConcurrentIndexes {
             var steps = new IndexPhases(phases, context, "REINDEX CONCURRENTLY");
             if (steps.begin(ddl -> addCopy(index.oid(), name != null, ddl))) {
                 steps.build();
+                if (index.isExclusion()) {
+                    steps.checkExclusion();
+                }
                 if (index.isDeferrable() || index.isExclusion()) {
                     // Checks of the constraint lock keys under the index's storage number.
                     steps.runWithoutWriters(

@@ -176,6 +176,19 @@ final class IndexPhases {
         }
     }
 
+    /// Checks all rows against the exclusion constraint of a copy that [#build] has completed. The
+    /// writers that begin from now on find their conflicts in the copy themselves.
+    void checkExclusion() {
+        await(TableLockMode.AWAIT_WRITERS, "waiting for writers before validation");
+        run((ddl, table, copy) -> {
+            show(ddl.context, "index validation: scanning table");
+            ddl.backend()
+                    .runRestricted(
+                            table.owner(),
+                            () -> ddl.rewrite().checkExclusion(ddl.rewriteContext(), table, copy));
+        });
+    }
+
     private void fill(DdlStatement ddl, Relation table, Relation.Index empty) {
         endValidation();
         // Under a new storage number the entries are private until the commit.

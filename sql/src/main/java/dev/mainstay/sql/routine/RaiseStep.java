@@ -81,7 +81,7 @@ final class RaiseStep extends RoutineStep {
                             default -> SqlState.SUCCESSFUL_COMPLETION;
                         };
         var error = new SqlException(state, message);
-        return (code == null || state.code().equals(code) ? error : error.withCode(code))
+        return (code == null ? error : error.withCode(code))
                 .withDetail(option(frame, "detail"))
                 .withHint(option(frame, "hint"))
                 .about(

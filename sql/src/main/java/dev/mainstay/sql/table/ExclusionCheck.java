@@ -13,6 +13,7 @@ import dev.mainstay.sql.index.TokenQuery;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
@@ -42,6 +43,10 @@ final class ExclusionCheck implements IndexWriter {
     private final ExclusionLocks locks;
     private final Evaluator[] operators;
 
+    /// The copies that a concurrent rebuild maintains for an index without records. Writers search
+    /// them too, because that index may lack rows.
+    private final List<IndexKeys> copies;
+
     /// A stored row, and its values in the index.
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
     private record Conflict(byte[] key, @Nullable Object[] values) {}
@@ -56,6 +61,10 @@ final class ExclusionCheck implements IndexWriter {
         transaction = execution.transaction();
         violations = new ConstraintViolations(layout, execution);
         locks = new ExclusionLocks(index, execution::type);
+        copies =
+                index.mayHaveStaleEntries()
+                        ? layout.secondary().stream().filter(keys -> isCopy(keys.index())).toList()
+                        : List.of();
         operators = new Evaluator[index.parts().size()];
         for (int i = 0; i < operators.length; i++) {
             int type = TokenIndex.base(index.parts().get(i).type(), execution::type).oid();
@@ -76,6 +85,18 @@ final class ExclusionCheck implements IndexWriter {
                                     0),
                             execution);
         }
+    }
+
+    /// May also accept the copy of a similar constraint, which only adds rows to compare.
+    private boolean isCopy(Relation.Index other) {
+        return !other.isValid()
+                && other.hasRecords()
+                && other.exclusionOperators().equals(index.exclusionOperators())
+                && types(other).equals(types(index));
+    }
+
+    private static List<Integer> types(Relation.Index index) {
+        return index.parts().stream().map(Relation.Part::type).toList();
     }
 
     /// Returns a row's values in the index, or null if the row can conflict with no other.
@@ -159,12 +180,23 @@ final class ExclusionCheck implements IndexWriter {
         }
     }
 
-    /// Checks a row of a table that nobody else can write, when the index is built.
-    void checkExisting(byte[] key, @Nullable Object[] row) {
+    /// Checks the row at a cursor when the index is built and has all entries. Takes no locks, so a
+    /// conflict counts only if the row has not changed during the search.
+    void checkExisting(KeyCursor rows, @Nullable Object[] row) {
+        var key = rows.key();
+        long revision = rows.revision();
         @Nullable Object @Nullable [] values = values(row);
-        var conflict = values == null ? null : find(key, values);
-        if (values != null && conflict != null) {
-            throw violations.excluded(index, values, conflict.values, true);
+        while (values != null) {
+            var conflict = find(index, query(builder.keys(), values), key, values);
+            var newest = conflict == null ? null : transaction.getNewest(key);
+            if (conflict == null || newest == null) {
+                return;
+            }
+            if (newest.revision() == revision) {
+                throw violations.excluded(index, values, conflict.values, true);
+            }
+            revision = newest.revision();
+            values = values(layout.decode(key, newest.value(), newest.offset(), transaction));
         }
     }
 
@@ -205,14 +237,23 @@ final class ExclusionCheck implements IndexWriter {
     }
 
     private @Nullable Conflict find(byte @Nullable [] own, @Nullable Object[] values) {
+        var query = index.isValid() ? query(builder.keys(), values) : TokenQuery.all();
+        var conflict = find(index, query, own, values);
+        for (int i = 0; conflict == null && i < copies.size(); i++) {
+            var copy = copies.get(i);
+            conflict = find(copy.index(), query(copy, values), own, values);
+        }
+        return conflict;
+    }
+
+    private @Nullable Conflict find(
+            Relation.Index searched,
+            TokenQuery query,
+            byte @Nullable [] own,
+            @Nullable Object[] values) {
         try (var rows =
                 new FoundRows(
-                        layout,
-                        index,
-                        query(values),
-                        transaction::scanNewest,
-                        false,
-                        transaction)) {
+                        layout, searched, query, transaction::scanNewest, false, transaction)) {
             for (var key = rows.next(); key != null; key = rows.next()) {
                 execution.checkCancelled();
                 var conflict = Arrays.equals(key, own) ? null : conflict(key, values);
@@ -224,15 +265,11 @@ final class ExclusionCheck implements IndexWriter {
         }
     }
 
-    private TokenQuery query(@Nullable Object[] values) {
-        var tokens = builder.keys().tokens();
-        if (!index.isValid()) {
-            return TokenQuery.all();
-        }
+    private TokenQuery query(IndexKeys keys, @Nullable Object[] values) {
+        var tokens = keys.tokens();
         if (tokens == null) {
             // A btree's only commutative operator is equality.
-            var prefix =
-                    builder.keys().prefix(new KeyBuilder(), values, values.length).toByteArray();
+            var prefix = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
             return new TokenQuery.Token(TableLayout.suffix(prefix));
         }
         var terms = new ArrayList<TokenIndex.Term>();

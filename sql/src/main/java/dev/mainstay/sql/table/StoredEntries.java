@@ -8,18 +8,12 @@ import dev.mainstay.sql.txn.Transaction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entries that one index holds for a row, and keeps the index's [EntryRecords] if it has
 /// any. Without records the entries are computed from the row. Reads the newest state, and belongs
 /// to one statement's thread.
 final class StoredEntries {
-
-    /// The classes of errors that an index expression raises for a bad value, or because its
-    /// function no longer works.
-    private static final Set<String> EXPRESSION_ERROR_CLASSES =
-            Set.of("0A", "21", "22", "23", "2F", "3F", "42", "P0");
 
     private final TableLayout layout;
     private final IndexEntryBuilder builder;
@@ -81,7 +75,7 @@ final class StoredEntries {
                     !index.isValid()
                             || (index.mayHaveStaleEntries()
                                     && transaction.store().allows(Feature.ENTRY_RECORDS));
-            if (mayBeStale && EXPRESSION_ERROR_CLASSES.contains(e.code().substring(0, 2))) {
+            if (mayBeStale && !e.isOfSessionOrNode()) {
                 return List.of();
             }
             throw e;

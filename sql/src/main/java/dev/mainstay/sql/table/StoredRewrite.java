@@ -181,20 +181,22 @@ public final class StoredRewrite implements TableRewrite {
                     return layout.decode(rowKey, row.value(), row.offset(), transaction);
                 });
             }
-            if (index.isExclusion() && index.isValid()) {
-                var check =
-                        new ExclusionCheck(
-                                layout,
-                                entries,
-                                execution,
-                                new KeyRechecks(tables.foreignKeys(execution)));
-                forEach(
-                        table,
-                        false,
-                        entries::reads,
-                        execution,
-                        (rows, row) -> check.checkExisting(rows.key(), row));
-            }
+        }
+        if (index.isExclusion() && index.isValid()) {
+            checkExclusion(context, table, index);
+        }
+    }
+
+    @Override
+    public void checkExclusion(Context context, Relation table, Relation.Index index) {
+        try (var execution = execution(context)) {
+            var rules = context.env().engine().tableRules().of(table);
+            var keys = new IndexKeys(index, index.storage(), execution::type);
+            var entries = new IndexEntryBuilder(keys, rules, execution);
+            var queue = new KeyRechecks(tables.foreignKeys(execution));
+            var check =
+                    new ExclusionCheck(tables.layout(table, execution), entries, execution, queue);
+            forEach(table, false, entries::reads, execution, check::checkExisting);
         }
     }
 

@@ -25,6 +25,11 @@ public interface TableRewrite {
     /// table's writers go on.
     void fill(Context context, Relation table, Relation.Index index);
 
+    /// Throws 23P01 if two rows violate an exclusion constraint. The table's writers may go on.
+    ///
+    /// @param index the constraint's index or its copy, with an entry for every row
+    void checkExclusion(Context context, Relation table, Relation.Index index);
+
     /// Returns whether every row is stored under the key that it has in a version of the table's
     /// primary index.
     boolean hasRowsInPlace(Context context, Relation table, Relation.Index primary);
