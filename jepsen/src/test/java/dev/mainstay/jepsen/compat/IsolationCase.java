@@ -113,6 +113,8 @@ record IsolationCase(String title, List<String> lines) {
             if (session == null) {
                 session = Queries.connect(port, options);
                 sessions.put(name, session);
+                // As in `bin/record-answers`: the statement that completes a deadlock fails.
+                var _ = Queries.rows(session, "set deadlock_timeout = '10ms'");
             }
             return session;
         }

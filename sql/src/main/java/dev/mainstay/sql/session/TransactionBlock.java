@@ -165,6 +165,7 @@ final class TransactionBlock {
     /// proven fresh, since a later statement may read from it.
     Transaction beginStatement(ReadProof proof) {
         var current = transaction();
+        session.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
         long timeout = settings.limits().lockTimeoutMillis();
         if (timeout != lockTimeoutMillis) {
             lockTimeoutMillis = timeout;
@@ -222,6 +223,7 @@ final class TransactionBlock {
         var current = transaction;
         if (current == null) {
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
+            session.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
             current = transactions.begin(level(), neverWrites(), lockTimeoutMillis, session);
             transaction = current;
         }

@@ -379,6 +379,7 @@ public final class SessionSettings {
     public record Limits(
             long statementTimeoutMillis,
             long lockTimeoutMillis,
+            long deadlockTimeoutMillis,
             long commitTimeoutMillis,
             long idleSessionMillis,
             long idleInTransactionMillis,
@@ -396,6 +397,7 @@ public final class SessionSettings {
                     new Limits(
                             number("statement_timeout"),
                             number("lock_timeout"),
+                            number("deadlock_timeout"),
                             number("ha.commit_timeout"),
                             number("idle_session_timeout"),
                             number("idle_in_transaction_session_timeout"),

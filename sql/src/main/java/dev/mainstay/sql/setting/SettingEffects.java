@@ -24,6 +24,7 @@ final class SettingEffects {
                     "client_encoding",
                     "client_min_messages",
                     "cursor_tuple_fraction",
+                    "deadlock_timeout",
                     "default_text_search_config",
                     "default_transaction_deferrable",
                     "default_transaction_isolation",

@@ -265,6 +265,11 @@ public final class LeaderLocks {
         }
 
         @Override
+        public void setDeadlockTimeout(long millis) {
+            owner.deadlockTimeoutMillis = millis;
+        }
+
+        @Override
         public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
             while (isHeldBack(request)) {
                 pause();

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The locks of one transaction, or the advisory locks of one session, on whichever node leads.
@@ -37,6 +38,7 @@ final class OwnedLocks {
     private final LocalLockOwners owners;
     private final int session;
     private final boolean isOnNode;
+    private final LongSupplier deadlockMillis;
     private final ReentrantLock mutex = new ReentrantLock();
     private final AtomicBoolean isRecovering = new AtomicBoolean();
 
@@ -71,7 +73,8 @@ final class OwnedLocks {
 
     /// @param session the session's process id; 0 for the node's own work
     /// @param isOnNode see [LeaderLocks#openOnNode]
-    OwnedLocks(LocalLockOwners owners, int session, boolean isOnNode) {
+    OwnedLocks(LocalLockOwners owners, int session, boolean isOnNode, LongSupplier deadlockMillis) {
+        this.deadlockMillis = deadlockMillis;
         this.owners = owners;
         held = new HeldLocks(owners.heapLimit);
         this.session = session;
@@ -122,6 +125,7 @@ final class OwnedLocks {
     boolean ask(LockRequest request, LockWait wait) {
         return atLeader(present -> {
             checkKept(!request.isForReading());
+            present.setDeadlockTimeout(deadlockMillis.getAsLong());
             boolean isTaken = present.take(request, wait == LockWait.BLOCK, timeoutNanos);
             if (isTaken) {
                 record(present, List.of(request));
@@ -156,7 +160,11 @@ final class OwnedLocks {
 
     boolean takePipelined(LockRequest request) {
         var present = pending.isEmpty() ? owner : pendingAt;
-        if (present == null || holds(request) || !present.takePipelined(request, timeoutNanos)) {
+        if (present == null || holds(request)) {
+            return false;
+        }
+        present.setDeadlockTimeout(deadlockMillis.getAsLong());
+        if (!present.takePipelined(request, timeoutNanos)) {
             return false;
         }
         pendingAt = present;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
@@ -43,6 +44,8 @@ public final class SessionLocks {
     /// Completes when the log has decided all commits that the session did not wait for.
     private CompletableFuture<?> commits = CompletableFuture.completedFuture(true);
 
+    private long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
+
     /// The name of an advisory lock: one 64-bit number, or a pair of 32-bit numbers.
     public record Name(long number, boolean isPair) {
         private Key key(int database) {
@@ -67,9 +70,18 @@ public final class SessionLocks {
     SessionLocks(LocalLockOwners owners, int processId, int database) {
         this.database = database;
         this.processId = processId;
-        inCluster = new OwnedLocks(owners, processId, false);
-        onNode = new OwnedLocks(owners, processId, true);
-        tables = new OwnedLocks(owners, processId, false);
+        inCluster = new OwnedLocks(owners, processId, false, this::deadlockMillis);
+        onNode = new OwnedLocks(owners, processId, true, this::deadlockMillis);
+        tables = new OwnedLocks(owners, processId, false, this::deadlockMillis);
+    }
+
+    /// Sets `deadlock_timeout` for the later waits of the session and of its transactions.
+    public void setDeadlockTimeout(long millis) {
+        deadlockMillis = millis;
+    }
+
+    long deadlockMillis() {
+        return deadlockMillis;
     }
 
     /// Releases the locks of [TablesInUse#lockForSession].

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -27,7 +28,12 @@ public final class SlotLock implements AutoCloseable {
     /// lock.
     public static @Nullable SlotLock tryTake(
             TransactionManager transactions, int processId, String slot) {
-        var owner = new OwnedLocks(transactions.lockOwners(), processId, false);
+        var owner =
+                new OwnedLocks(
+                        transactions.lockOwners(),
+                        processId,
+                        false,
+                        () -> LockOwner.DEFAULT_DEADLOCK_MILLIS);
         boolean isTaken = false;
         try {
             isTaken =

@@ -77,7 +77,7 @@ public final class Transaction {
         buffer = new WriteBuffer(heapLimit);
         number = new TransactionId(store, ids::begin);
         this.session = session;
-        this.locks = new OwnedLocks(owners, session.processId(), false);
+        this.locks = new OwnedLocks(owners, session.processId(), false, session::deadlockMillis);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
         privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, ids, locks);

@@ -120,6 +120,8 @@ public final class Scenario implements AutoCloseable {
 
         private Session(Server.Connection connection) {
             this.connection = connection;
+            // As in `bin/record-answers`: the statement that completes a deadlock fails.
+            var _ = connection.ask("set deadlock_timeout = '10ms'");
         }
 
         private void send(String statement) {

@@ -106,6 +106,7 @@ class SpilledLocksTest {
     void aWaiterForASpilledLock_isFoundInADeadlock_andWoken() throws Exception {
         var large = lockEvenRows(follower);
         var small = begin(leader);
+        small.session.setDeadlockTimeout(1);
         small.lock(row(1, 1), RowLockMode.UPDATE, LockWait.BLOCK);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Boolean> waiting =

@@ -41,7 +41,8 @@ final class LockRecovery {
                 now.leader(),
                 now.term(),
                 gateway.store().position().revision(),
-                formats.allows(Feature.FENCED_LOCKS));
+                formats.allows(Feature.FENCED_LOCKS),
+                formats.allows(Feature.DEADLOCK_TIMEOUTS));
     }
 
     /// Asks all other members to reclaim their locks, and waits for them. Runs on the new leader.

@@ -35,7 +35,7 @@ public final class LeaderLink implements AutoCloseable {
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
     /// Guarded by `this`, like the next field.
-    private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, false);
+    private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, false, false);
 
     private long renewedNanos;
 
@@ -44,8 +44,13 @@ public final class LeaderLink implements AutoCloseable {
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
     /// @param areLocksFenced whether the cluster allows `Feature.FENCED_LOCKS`
+    /// @param areDeadlockTimeoutsSent whether the cluster allows `Feature.DEADLOCK_TIMEOUTS`
     public record NodeStatus(
-            @Nullable MemberId leader, long term, long revision, boolean areLocksFenced) {}
+            @Nullable MemberId leader,
+            long term,
+            long revision,
+            boolean areLocksFenced,
+            boolean areDeadlockTimeoutsSent) {}
 
     public LeaderLink(long group, Function<Member, Channel> channels, Executor eventLoop) {
         this.group = group;
@@ -78,8 +83,7 @@ public final class LeaderLink implements AutoCloseable {
     ///
     /// @param session the owner's process id
     public synchronized LockOwner newLockOwner(Member leader, int session, Visibility visibility) {
-        return new RemoteLockOwner(
-                streamToLeader(leader), session, status.get().areLocksFenced, visibility);
+        return new RemoteLockOwner(streamToLeader(leader), session, status.get(), visibility);
     }
 
     /// Returns the sessions that a session waits for; empty if `leader` does not answer.

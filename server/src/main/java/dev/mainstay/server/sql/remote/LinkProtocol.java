@@ -81,7 +81,10 @@ final class LinkProtocol {
         /// Asks which sessions a session waits for.
         BLOCKERS('w'),
         /// A new leader asks a member to reclaim its locks.
-        RECOVER('y');
+        RECOVER('y'),
+
+        /// Sets an owner's `deadlock_timeout`. Needs `Feature.DEADLOCK_TIMEOUTS`.
+        DEADLOCK_TIMEOUT('m');
 
         final char letter;
 

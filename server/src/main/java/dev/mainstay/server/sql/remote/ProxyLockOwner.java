@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.LeaderLocks;
+import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.LockRequest;
@@ -25,6 +26,9 @@ final class ProxyLockOwner {
     private volatile boolean isCancelled;
     private volatile boolean isOver;
 
+    /// Volatile: a request that may wait runs on another thread.
+    private volatile long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
+
     /// `term` and `session` are 0 for a node of an older build. Set before other threads use this
     /// object.
     private long term;
@@ -38,6 +42,10 @@ final class ProxyLockOwner {
     void describe(long believedTerm, int processId) {
         term = believedTerm;
         session = processId;
+    }
+
+    void setDeadlockTimeout(long millis) {
+        deadlockMillis = millis;
     }
 
     private LeaderLocks.Owner open() {
@@ -71,7 +79,9 @@ final class ProxyLockOwner {
     boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
         use.lock();
         try {
-            return open().take(request, isWaiting, timeoutNanos);
+            var current = open();
+            current.setDeadlockTimeout(deadlockMillis);
+            return current.take(request, isWaiting, timeoutNanos);
         } finally {
             use.unlock();
         }

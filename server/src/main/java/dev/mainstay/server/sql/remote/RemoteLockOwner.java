@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql.remote;
 
+import dev.mainstay.server.sql.remote.LeaderLink.NodeStatus;
 import dev.mainstay.server.sql.remote.LeaderLink.Visibility;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.sql.error.SqlException;
@@ -30,6 +31,10 @@ final class RemoteLockOwner implements LockOwner {
     private final long number;
     private final int session;
     private final boolean isLeaderNew;
+    private final boolean sendsDeadlockTimeout;
+
+    /// The `deadlock_timeout` that the leader has for this owner.
+    private long deadlockMillis = DEFAULT_DEADLOCK_MILLIS;
 
     /// Lock requests that were sent and are not yet awaited, see [#takePipelined].
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
@@ -41,11 +46,11 @@ final class RemoteLockOwner implements LockOwner {
 
     private volatile boolean isLost;
 
-    /// @param isLeaderNew whether the leader knows `Feature.FENCED_LOCKS`
-    RemoteLockOwner(LinkStream stream, int session, boolean isLeaderNew, Visibility visibility) {
+    RemoteLockOwner(LinkStream stream, int session, NodeStatus status, Visibility visibility) {
         this.stream = stream;
         this.session = session;
-        this.isLeaderNew = isLeaderNew;
+        this.isLeaderNew = status.areLocksFenced();
+        this.sendsDeadlockTimeout = status.areDeadlockTimeoutsSent();
         this.visibility = visibility;
         this.number = stream.newNumber();
         if (isLeaderNew) {
@@ -56,6 +61,14 @@ final class RemoteLockOwner implements LockOwner {
     @Override
     public Tenure tenure() {
         return stream.tenure();
+    }
+
+    @Override
+    public void setDeadlockTimeout(long millis) {
+        if (sendsDeadlockTimeout && millis != deadlockMillis) {
+            deadlockMillis = millis;
+            sendOneWay(Op.DEADLOCK_TIMEOUT, out -> out.int64(millis));
+        }
     }
 
     @Override

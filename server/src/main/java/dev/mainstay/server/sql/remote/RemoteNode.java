@@ -165,6 +165,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
                     RECLAIM,
                     REDUCE,
                     HAND_OVER,
+                    DEADLOCK_TIMEOUT,
                     DETACH,
                     CANCEL,
                     RESUME,

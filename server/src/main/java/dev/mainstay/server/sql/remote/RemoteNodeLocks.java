@@ -71,6 +71,7 @@ final class RemoteNodeLocks {
                 var target = proxy(in.varint());
                 owner.handOver(Key.wrap(in.raw(in.remaining())), target);
             }
+            case DEADLOCK_TIMEOUT -> owner.setDeadlockTimeout(in.int64());
             case DETACH -> owner.detach();
             case CANCEL -> owner.cancel();
             case RESUME -> owner.resume();

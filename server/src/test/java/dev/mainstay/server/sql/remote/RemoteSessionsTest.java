@@ -36,6 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -76,7 +77,11 @@ class RemoteSessionsTest {
                         _ -> {}));
         link.attach(() ->
                 new LeaderLink.NodeStatus(
-                        LEADER.id(), first.term(), 0, second.allows(Feature.FENCED_LOCKS)));
+                        LEADER.id(),
+                        first.term(),
+                        0,
+                        second.allows(Feature.FENCED_LOCKS),
+                        second.allows(Feature.DEADLOCK_TIMEOUTS)));
         second.setWay(session -> link.newLockOwner(LEADER, session, _ -> {}));
     }
 
@@ -144,6 +149,82 @@ class RemoteSessionsTest {
             leader.commit(faster);
 
             assertThatThrownBy(waiting::get).hasMessageContaining("somebody was faster");
+        }
+    }
+
+    private static SessionLocks session(TransactionManager node, int pid, long deadlockMinutes) {
+        var session = node.newSession(pid, DatabaseKeys.FIRST);
+        session.setDeadlockTimeout(TimeUnit.MINUTES.toMillis(deadlockMinutes));
+        return session;
+    }
+
+    /// Begins a transaction that has locked one row.
+    private static Transaction holder(TransactionManager node, SessionLocks session, int row) {
+        var transaction = node.begin(Isolation.READ_COMMITTED, false, 0, session);
+        transaction.beginStatement(true);
+        assertThat(transaction.tables().lockForWriting(7)).isTrue();
+        transaction.lock(key(row), RowLockMode.UPDATE, LockWait.BLOCK);
+        return transaction;
+    }
+
+    private static String lockAndEnd(TransactionManager node, Transaction transaction, int row) {
+        try {
+            transaction.lock(key(row), RowLockMode.UPDATE, LockWait.BLOCK);
+            return "locked";
+        } catch (SqlException e) {
+            return String.valueOf(e.getMessage());
+        } finally {
+            node.rollback(transaction);
+        }
+    }
+
+    private void awaitBlocked(int pid) throws InterruptedException {
+        while (leader.locks().blockers(pid).isEmpty()) {
+            Thread.sleep(1);
+        }
+    }
+
+    /// In format 3 the leader assumes one second for the follower's session.
+    @ParameterizedTest
+    @CsvSource({
+        "4, 60, deadlock detected, locked",
+        "4, 10, locked, deadlock detected",
+        "3, 60, locked, deadlock detected"
+    })
+    void theVictimOfADeadlock_dependsOnTheTimeoutOfTheFollowersSession(
+            int format, long minutes, String ofWaiter, String ofCloser) throws Exception {
+        second.setFormat(format);
+        var waiter = holder(leader, session(leader, 1, 30), 1);
+        var closer = holder(follower, session(follower, 2, minutes), 2);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var waiting = threads.submit(() -> lockAndEnd(leader, waiter, 2));
+            awaitBlocked(1);
+
+            assertThat(lockAndEnd(follower, closer, 1)).isEqualTo(ofCloser);
+            assertThat(waiting.get()).isEqualTo(ofWaiter);
+        }
+    }
+
+    @Test
+    void thePipelinedRequestsOfAVictim_costNoSecondVictim() throws Exception {
+        var session = session(follower, 1, 30);
+        var victim = holder(follower, session, 1);
+        var survivor = holder(leader, session(leader, 2, 60), 2);
+        survivor.lock(key(3), RowLockMode.UPDATE, LockWait.BLOCK);
+        assertThat(victim.lockPipelined(key(2), RowLockMode.UPDATE, () -> {})).isTrue();
+        awaitBlocked(1);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var surviving = threads.submit(() -> lockAndEnd(leader, survivor, 1));
+            awaitBlocked(2);
+            session.setDeadlockTimeout(TimeUnit.HOURS.toMillis(2));
+            assertThat(victim.lockPipelined(key(3), RowLockMode.UPDATE, () -> {})).isTrue();
+            while (leader.locks().waits().count() < 2) {
+                Thread.sleep(1);
+            }
+
+            assertThatThrownBy(victim::awaitPipelinedLocks).hasMessage("deadlock detected");
+            follower.rollback(victim);
+            assertThat(surviving.get()).isEqualTo("locked");
         }
     }
 

@@ -3,7 +3,9 @@ package dev.mainstay.sql.txn.lock;
 import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,11 +19,19 @@ final class DeadlockDetector {
     /// A cycle that was found.
     ///
     /// @param soft its last soft edge; null if all edges are hard
-    record Cycle(@Nullable SoftEdge soft) {}
+    record Cycle(List<Waiter> members, @Nullable SoftEdge soft) {}
 
     record SoftEdge(Waiter later, Waiter earlier) {}
 
-    private record Step(Waiter waiter, @Nullable SoftEdge soft) {}
+    private record Step(Waiter waiter, @Nullable SoftEdge soft, @Nullable Step previous) {
+        List<Waiter> path() {
+            var waiters = new ArrayList<Waiter>();
+            for (var step = this; step != null; step = step.previous) {
+                waiters.add(step.waiter);
+            }
+            return waiters;
+        }
+    }
 
     private final Waiter start;
     private final Function<Owner, @Nullable Waiter> waitOf;
@@ -43,19 +53,19 @@ final class DeadlockDetector {
     }
 
     private @Nullable Cycle search(boolean followsSoft) {
-        open.add(new Step(start, null));
+        open.add(new Step(start, null, null));
         while (!open.isEmpty()) {
             var step = open.remove();
             for (var holder : step.waiter.blockingHolders()) {
-                if (isBack(waitOf.apply(holder), step.soft)) {
-                    return new Cycle(step.soft);
+                if (isBack(waitOf.apply(holder), step.soft, step)) {
+                    return new Cycle(step.path(), step.soft);
                 }
             }
             if (followsSoft) {
                 for (var earlier : step.waiter.predecessors()) {
                     var soft = new SoftEdge(step.waiter, earlier);
-                    if (isBack(earlier, soft)) {
-                        return new Cycle(soft);
+                    if (isBack(earlier, soft, step)) {
+                        return new Cycle(step.path(), soft);
                     }
                 }
             }
@@ -63,9 +73,9 @@ final class DeadlockDetector {
         return null;
     }
 
-    private boolean isBack(@Nullable Waiter next, @Nullable SoftEdge soft) {
+    private boolean isBack(@Nullable Waiter next, @Nullable SoftEdge soft, Step from) {
         if (next != null && seen.add(next)) {
-            open.add(new Step(next, soft));
+            open.add(new Step(next, soft, from));
         }
         return start.equals(next);
     }

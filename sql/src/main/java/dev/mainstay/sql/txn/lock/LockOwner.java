@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One thread requests locks; any thread may call [#cancel], [#release], [#awaited] and [#isLost].
 public interface LockOwner {
+    /// The `deadlock_timeout` of an owner that has not set one.
+    long DEFAULT_DEADLOCK_MILLIS = 1_000;
+
     /// Identifies the leader that granted locks, and the connection to it.
     ///
     /// @param lease the id that the leader annuls in the log before it revokes another node's
@@ -21,6 +24,9 @@ public interface LockOwner {
     record Tenure(long term, @Nullable TxnId lease, long confirmed) {}
 
     Tenure tenure();
+
+    /// Sets `deadlock_timeout` for later requests; see [DeadlockVictim].
+    void setDeadlockTimeout(long millis);
 
     /// Takes a lock. Returns false if it is not free and `isWaiting` is false. After true, this
     /// node has applied what earlier holders of the lock have committed.

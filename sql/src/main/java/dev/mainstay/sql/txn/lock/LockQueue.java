@@ -30,7 +30,11 @@ final class LockQueue {
         final LockQueue queue;
         final Condition wakeUp;
         final long sinceMillis = System.currentTimeMillis();
+        final long sinceNanos = System.nanoTime();
         boolean isGranted;
+
+        /// Whether the request was taken from the queue to break a deadlock.
+        boolean isVictim;
 
         /// The owners for which a [LockRequest#isWaitForHolders] waits; null for other requests.
         private @Nullable List<Owner> awaited;

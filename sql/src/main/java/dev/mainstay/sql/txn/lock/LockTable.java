@@ -18,9 +18,9 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The row, table and advisory locks that one node grants. Requests queue as in PostgreSQL, and the
-/// request that completes a cycle fails with 40P01. An owner with many row locks keeps most of them
-/// in temporary files; see [SpilledOwners].
+/// The row, table and advisory locks that one node grants. Requests queue as in PostgreSQL, and a
+/// cycle fails its [DeadlockVictim] with 40P01 as soon as it forms. An owner with many row locks
+/// keeps most of them in temporary files; see [SpilledOwners].
 ///
 /// Thread-safe. All fields, and those of owners and queues, are guarded by `monitor`.
 public final class LockTable {
@@ -60,6 +60,10 @@ public final class LockTable {
         @Nullable Waiter waiting;
         private boolean isCancelled;
         private boolean isReleased;
+        @Nullable Long deadlockedAtNanos;
+
+        /// Set without the monitor, by the thread that then requests a lock.
+        public long deadlockTimeoutMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
         /// @param session the session's process id; 0 for the node's own work
         public Owner(long term, int session) {
@@ -156,7 +160,6 @@ public final class LockTable {
     }
 
     private void await(Waiter waiter, long timeoutNanos) {
-        long began = System.nanoTime();
         var owner = waiter.owner;
         try {
             owner.waiting = waiter;
@@ -167,6 +170,9 @@ public final class LockTable {
             long left = timeoutNanos == 0 ? Long.MAX_VALUE : timeoutNanos;
             while (!waiter.isGranted) {
                 checkOpen(owner);
+                if (waiter.isVictim) {
+                    throw DeadlockVictim.error();
+                }
                 if (owner.isCancelled) {
                     throw cancelled();
                 }
@@ -186,7 +192,7 @@ public final class LockTable {
             throw cancelled();
         } finally {
             waits.increment();
-            waitedNanos.add(System.nanoTime() - began);
+            waitedNanos.add(System.nanoTime() - waiter.sinceNanos);
             if (!waiter.isGranted) {
                 leaveQueue(waiter);
             }
@@ -207,15 +213,18 @@ public final class LockTable {
     }
 
     private void checkDeadlock(Waiter waiter) {
-        for (int i = 0; !waiter.isGranted; i++) {
+        for (int i = 0; !waiter.isGranted && !waiter.isVictim; i++) {
             var cycle = DeadlockDetector.find(waiter, this::waitOf);
             if (cycle == null) {
                 return;
             }
             var soft = cycle.soft();
-            if (soft == null || i == REORDERINGS_MAX) {
-                throw new SqlException(SqlState.T_R_DEADLOCK_DETECTED, "deadlock detected")
-                        .withHint("See server log for query details.");
+            if (soft == null || i >= REORDERINGS_MAX) {
+                var victim = DeadlockVictim.choose(waiter, cycle.members());
+                DeadlockVictim.mark(victim);
+                leaveQueue(victim);
+                // The request may have completed further cycles.
+                continue;
             }
             var queue = soft.later().queue;
             soft.later().yieldsTo = null;
