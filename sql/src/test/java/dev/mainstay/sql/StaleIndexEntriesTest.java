@@ -205,7 +205,7 @@ class StaleIndexEntriesTest {
                 "exclude using btree (day_of(at) with =)",
                 "exclude using hash (day_of(at) with =) deferrable",
                 "exclude using gist (int4range((day_of(at) - '2030-01-01') * 99, (day_of(at) -"
-                    + " '2030-01-01') * 99 + 1) with &&)",
+                        + " '2030-01-01') * 99 + 1) with &&)",
                 "exclude (at with =) where (day_of(at) = '2030-01-01')",
                 "unique"
             })
