@@ -49,7 +49,7 @@ public final class SampleCatalog {
         all.add(mood());
         all.add(posint());
         all.add(customer());
-        all.add(orders());
+        all.add(orders(false));
         all.add(
                 new Table(T, "t")
                         .column("a", Oids.INT4)
@@ -128,9 +128,11 @@ public final class SampleCatalog {
                 .build();
     }
 
-    private static Relation orders() {
-        return new Table(ORDERS, "orders")
-                .column("id", Oids.INT4, -1, true, null)
+    /// @param hasRecords whether the partial index records its entries, as it does from format 4 on
+    public static Relation orders(boolean hasRecords) {
+        var table = new Table(ORDERS, "orders");
+        table.hasRecords = hasRecords;
+        return table.column("id", Oids.INT4, -1, true, null)
                 .column("customer_id", Oids.INT8, -1, true, null)
                 .column("total", Oids.NUMERIC, 655366, true, "0")
                 .column("at", Oids.DATE)
@@ -152,6 +154,7 @@ public final class SampleCatalog {
         private final List<Column> columns = new ArrayList<>();
         private final List<Index> indexes = new ArrayList<>();
         private final List<Constraint> constraints = new ArrayList<>();
+        private boolean hasRecords;
 
         public Table(int oid, String name) {
             this.oid = oid;
@@ -258,7 +261,7 @@ public final class SampleCatalog {
                             false,
                             List.of(),
                             List.of(),
-                            where != null));
+                            hasRecords && where != null));
             return this;
         }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.catalog.SampleCatalog;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +72,26 @@ class PlannerTest {
                 Seq Scan on orders
                   Filter: ((total < (3)::numeric) AND (at = '2024-01-01'::date))
                 """);
+        var current = new Planned(SampleCatalog.with(SampleCatalog.orders(true)), Statistics.NONE);
+        assertThat(
+                        current.explain(
+                                "SELECT id FROM orders WHERE at = '2024-01-01' AND total >"
+                                        + " 0::numeric"))
+                .isEqualToIgnoringNewLines(
+                        """
+                        Index Only Scan using orders_at_idx on orders
+                          Index Cond: (at = '2024-01-01'::date)
+                        """);
+    }
+
+    @Test
+    void partialIndex_ofAnOlderFormat_isCheckedAgainstTheRows() {
         check(
                 "SELECT id FROM orders WHERE at = '2024-01-01' AND total > 0::numeric",
                 """
-                Index Only Scan using orders_at_idx on orders
+                Index Scan using orders_at_idx on orders
                   Index Cond: (at = '2024-01-01'::date)
+                  Filter: ((total > (0)::numeric) AND (at = '2024-01-01'::date))
                 """);
     }
 
