@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.math.BigDecimal;
@@ -15,6 +16,8 @@ public final class NumericCodec implements Codec {
 
     /// Longer than the text of any valid number, including sign and point.
     private static final int LONGEST = 150_000;
+
+    private static final int QUICK_DIGITS = 2_000;
 
     private static final int NEGATIVE = 0x4000;
     private static final int NAN = 0xC000;
@@ -67,8 +70,10 @@ public final class NumericCodec implements Codec {
     }
 
     private static Numeric big(String mantissa, int exponent) {
-        var number = new BigDecimal(mantissa.length() > LONGEST ? shortened(mantissa) : mantissa);
-        long scale = (long) number.scale() - exponent;
+        var text = mantissa.length() > LONGEST ? shortened(mantissa) : mantissa;
+        int point = text.indexOf('.');
+        var number = integer(text.replace(".", ""));
+        long scale = (point < 0 ? 0L : text.length() - point - 1L) - exponent;
         // Zero has no digits before the point, however great its exponent.
         if (number.signum() == 0) {
             scale = Math.max(scale, 0);
@@ -76,7 +81,21 @@ public final class NumericCodec implements Codec {
         if (Math.abs(scale) > Integer.MAX_VALUE / 2) {
             throw Numeric.overflow();
         }
-        return Numeric.of(new BigDecimal(number.unscaledValue(), (int) scale));
+        return Numeric.of(new BigDecimal(number, (int) scale));
+    }
+
+    /// Parses digits with an optional sign. Long text is parsed in halves, because the constructor
+    /// of `BigInteger` takes quadratic time and cannot be interrupted.
+    private static BigInteger integer(String digits) {
+        if (digits.length() <= QUICK_DIGITS) {
+            return new BigInteger(digits);
+        }
+        Interrupts.check();
+        int half = digits.length() / 2;
+        var high = integer(digits.substring(0, half));
+        var low = integer(digits.substring(half));
+        return high.multiply(BigInteger.TEN.pow(digits.length() - half))
+                .add(digits.charAt(0) == '-' ? low.negate() : low);
     }
 
     /// Strips leading zeros and rejects what is still too long: parsing as many digits as a
@@ -244,7 +263,7 @@ public final class NumericCodec implements Codec {
                     .append((char) ('0' + group % 10));
         }
         int exponent = (weight - groups + 1) * NumericScale.GROUP;
-        var unscaled = new BigInteger(digits.toString());
+        var unscaled = integer(digits.toString());
         // Digits beyond the scale are cut off, as PostgreSQL does.
         return unscaled.signum() == 0
                 ? Numeric.of(0, scale)
