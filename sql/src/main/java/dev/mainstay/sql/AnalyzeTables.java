@@ -23,6 +23,7 @@ import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.table.ExpressionSampler;
+import dev.mainstay.sql.table.OwnRewrites;
 import dev.mainstay.sql.table.RowSampler;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Feature;
@@ -168,7 +169,7 @@ final class AnalyzeTables {
                                     table,
                                     before,
                                     work.env().statementMicros())
-                            : statistics(table)
+                            : OwnRewrites.readNewest(table, transaction, () -> statistics(table))
                                     .with(
                                             expressions(
                                                     transactions,

@@ -19,7 +19,7 @@ public final class NewestCatalog {
 
     /// No table has this storage number. The snapshot may hold a part of the rows under a newer
     /// table's own number, since loads store rows before they commit.
-    private static final int NO_ROWS = -2;
+    public static final int NO_ROWS = -2;
 
     private NewestCatalog() {}
 
@@ -88,7 +88,10 @@ public final class NewestCatalog {
     private static List<Object> rowFormat(Relation table) {
         var key = table.rowIndex();
         return List.of(
-                table.columns().stream().map(one -> List.of(one.type(), one.typmod())).toList(),
+                table.columns().stream()
+                        .map(one -> List.of(one.type(), one.typmod(), one.collation()))
+                        .toList(),
+                table.indexes().stream().filter(Index::isDeferrable).map(Index::oid).toList(),
                 key == null ? List.of() : List.of(key.oid(), key.parts()));
     }
 

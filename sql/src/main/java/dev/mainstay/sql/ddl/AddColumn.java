@@ -73,12 +73,15 @@ final class AddColumn {
             int sequence = sequences.getFirst().oid();
             table.values.put(column.number(), new Expr.NextValue(sequence, column.type()));
             table.needsRewrite = true;
+            table.isRewrittenInPostgres = true;
             return;
         }
         if (column.isGenerated()) {
             table.needsRewrite = true;
+            table.isRewrittenInPostgres = true;
             return;
         }
+        table.isRewrittenInPostgres |= TypeWidening.isConstrained(column.type(), ddl.view());
         var domain = ddl.view().userType(column.type());
         if (text == null && domain != null && hasConstraints(domain)) {
             table.needsRewrite = true;
@@ -101,6 +104,7 @@ final class AddColumn {
         if (new StoredSqlWriter.Stored(text, value, ddl.view()).isVolatile()) {
             table.values.put(column.number(), value);
             table.needsRewrite = true;
+            table.isRewrittenInPostgres = true;
             return;
         }
         var constant = ddl.rewrite().evaluate(ddl.rewriteContext(), value);

@@ -81,6 +81,8 @@ final class AlterColumnType {
         if (!new TypeWidening(column, isUtc(column)).keepsValues(value)) {
             table.values.put(column.number(), value);
             table.needsRewrite = true;
+            table.isRewrittenInPostgres |=
+                    !new TypeWidening(column, true).mayKeepValuesInPostgres(value, ddl.view());
         } else {
             changed.missing = column.missing();
             table.draft.columns.set(column.number() - 1, changed.build());

@@ -45,6 +45,9 @@ final class AlterTableState {
     /// Whether the table must be rewritten.
     boolean needsRewrite;
 
+    /// Whether PostgreSQL rewrites the table too.
+    boolean isRewrittenInPostgres;
+
     final List<Index> newIndexes = new ArrayList<>();
     final List<Relation.Constraint> unchecked = new ArrayList<>();
     final List<Integer> notNull = new ArrayList<>();
@@ -344,7 +347,11 @@ final class AlterTableState {
         Relation after;
         if (needsRewrite && before.storage() != 0) {
             constants.forEach(values::putIfAbsent);
-            after = new TableRebuild(ddl).run(before, draft, values);
+            var rebuild = new TableRebuild(ddl);
+            after =
+                    isRewrittenInPostgres
+                            ? rebuild.runAsInPostgres(before, draft, values)
+                            : rebuild.run(before, draft, values);
         } else {
             after = draft.build();
             ddl.put(after);

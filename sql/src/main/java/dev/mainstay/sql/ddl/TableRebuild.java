@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.table.OwnRewrites;
 import java.util.Map;
 
 /// Rewrites a table under new storage numbers, because the encoding or the order of its rows
@@ -15,8 +16,16 @@ final class TableRebuild {
         this.ddl = ddl;
     }
 
-    /// Stores the changed descriptor, and rewrites the rows.
+    /// Stores the changed descriptor, and rewrites the rows where PostgreSQL leaves them in place.
     Relation run(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
+        var after = runAsInPostgres(before, draft, values);
+        OwnRewrites.note(before, after, ddl.context.transaction());
+        return after;
+    }
+
+    /// Like [#run], where PostgreSQL rewrites too. The transaction then reads the newest rows at
+    /// every isolation level.
+    Relation runAsInPostgres(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
         var after = renumbered(draft);
         ddl.put(after);
         ddl.rewrite().rewrite(ddl.rewriteContext(), before, after, values);

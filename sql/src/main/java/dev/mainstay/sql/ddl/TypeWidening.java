@@ -1,6 +1,9 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.CastCatalog;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 
@@ -35,6 +38,39 @@ final class TypeWidening {
                     isWidening(call.arguments().getFirst(), call);
             default -> false;
         };
+    }
+
+    /// Returns whether PostgreSQL may do without a rewrite. It also stores a domain like its base
+    /// type, and binary coercible types alike.
+    boolean mayKeepValuesInPostgres(Expr value, CatalogView catalog) {
+        return switch (value) {
+            case Expr.Relabel relabel -> mayKeepValuesInPostgres(relabel.argument(), catalog);
+            case Expr.Collate collate -> mayKeepValuesInPostgres(collate.argument(), catalog);
+            case Expr.CoerceToDomain cast ->
+                    !isConstrained(cast.type(), catalog)
+                            && mayKeepValuesInPostgres(cast.argument(), catalog);
+            case Expr.FunctionCall call
+                    when call.form() == Expr.Form.IMPLICIT_CAST
+                            || call.form() == Expr.Form.EXPLICIT_CAST -> {
+                var from = call.arguments().getFirst();
+                boolean isAlike =
+                        family(from.type()) == family(call.type())
+                                || CastCatalog.isBinaryInPostgres(
+                                        catalog, from.type(), call.type());
+                yield isAlike && isWider(call) && mayKeepValuesInPostgres(from, catalog);
+            }
+            default -> keepsValues(value);
+        };
+    }
+
+    /// Returns whether a type is a domain with a constraint, which may be that of its base type.
+    static boolean isConstrained(int type, CatalogView catalog) {
+        var domain = catalog.userType(type);
+        return domain != null
+                && domain.kind() == TypeKind.DOMAIN
+                && (domain.isNotNull()
+                        || !domain.checks().isEmpty()
+                        || isConstrained(domain.base(), catalog));
     }
 
     private boolean isWidening(Expr from, Expr to) {

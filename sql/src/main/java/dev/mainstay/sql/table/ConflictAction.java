@@ -80,8 +80,11 @@ final class ConflictAction {
     byte @Nullable [] findConflict(ResultTable table, @Nullable Object[] proposed) {
         var own = arbiters(table);
         var clash = table.writer.findConflict(proposed, own.indexes, own.lock);
-        if (clash != null && !plan.isUpdate()) {
-            checkVisible(clash);
+        if (clash != null) {
+            OwnRewrites.checkReadable(table.writer.layout().table(), transaction);
+            if (!plan.isUpdate()) {
+                checkVisible(clash);
+            }
         }
         return clash;
     }

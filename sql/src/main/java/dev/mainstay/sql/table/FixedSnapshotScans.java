@@ -12,6 +12,11 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.CastCatalog;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
 /// What a scan under REPEATABLE READ or SERIALIZABLE must do about DDL that is newer than its
@@ -64,16 +69,57 @@ final class FixedSnapshotScans {
         var key = transaction.descriptorKey(table.oid());
         var seen = decode(key, transaction.getCommitted(key));
         if (seen != null && NewestCatalog.isRewritten(seen, table) && hasRows(seen, transaction)) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
-                    "could not serialize access due to a rewrite of table \"%s\""
-                            .formatted(table.name()));
+            throw rewritten(table);
         }
         if (seen != null && seen.storage() != table.storage()) {
             // TRUNCATE has removed rows that the snapshot should show.
             expectStorage(seen, null, transaction);
         }
         return seen == null || seen.storage() != table.storage();
+    }
+
+    /// Throws 40001 if the newest catalog cannot decode the snapshot's rows of a rewritten table,
+    /// and PostgreSQL may still show these rows, as it does after a change of the primary key.
+    static void checkDecodable(Relation table, Execution execution) {
+        if (table.storage() != NewestCatalog.NO_ROWS) {
+            return;
+        }
+        var then = execution.catalog().ofSnapshot();
+        var now = execution.catalog().ofWriters();
+        var seen = then.relation(table.oid());
+        var newest = now.relation(table.oid());
+        if (seen == null || newest == null || !NewestCatalog.isRewritten(seen, newest)) {
+            return;
+        }
+        for (var old : seen.columns()) {
+            var column = newest.column(old.number());
+            if (!old.isDropped() && !column.isDropped()) {
+                int from = baseType(old.type(), then);
+                int to = baseType(column.type(), now);
+                if (from != to && !CastCatalog.isBinaryInPostgres(now, from, to)) {
+                    return;
+                }
+            }
+        }
+        if (hasRows(seen, execution.transaction())) {
+            throw rewritten(table);
+        }
+    }
+
+    /// Returns the type as which PostgreSQL may store a type's values.
+    private static int baseType(int type, CatalogView catalog) {
+        var domain = catalog.userType(type);
+        if (domain != null && domain.kind() == TypeKind.DOMAIN) {
+            return baseType(domain.base(), catalog);
+        }
+        return type == Oids.TIMESTAMPTZ ? Oids.TIMESTAMP : type;
+    }
+
+    static SqlException rewritten(Relation table) {
+        return new SqlException(
+                SqlState.T_R_SERIALIZATION_FAILURE,
+                "could not serialize access due to a rewrite of table \"%s\""
+                        .formatted(table.name()));
     }
 
     private static boolean hasRows(Relation table, Transaction transaction) {
@@ -83,7 +129,7 @@ final class FixedSnapshotScans {
         }
     }
 
-    private static @Nullable Relation decode(byte[] key, @Nullable StoredRow row) {
+    static @Nullable Relation decode(byte[] key, @Nullable StoredRow row) {
         return row == null ? null : (Relation) CatalogCodec.decode(key, row.value(), row.offset());
     }
 

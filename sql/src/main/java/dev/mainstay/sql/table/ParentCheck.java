@@ -237,6 +237,7 @@ final class ParentCheck {
             // A validation locks no parent: whoever deletes one finds the child, which is stored.
             return transaction.getNewest(entry) != null;
         }
+        OwnRewrites.checkReadable(parent.table(), transaction);
         boolean isIndexNewer = isAfterSnapshot(parent.table(), index.index());
         if (transaction.getNewest(entry) == null) {
             // An open insert of the parent is not waited for. This brings a follower up to date.

@@ -135,6 +135,7 @@ final class ReferentialActions {
                     key,
                     strength,
                     child -> {
+                        OwnRewrites.checkReadable(leaf.child(), execution.transaction());
                         var table = root.of(leaf.child());
                         if (event == TriggerEvent.UPDATE) {
                             update(table, child, assignments);

@@ -68,6 +68,7 @@ final class ScanSource {
         var table = layout.table();
         if (table.session() == 0) {
             transaction.tables().beginScan(table.oid());
+            OwnRewrites.checkReadable(table, transaction);
             FixedSnapshotScans.expectStorage(table, index, transaction);
             source.showsOnlyOwnRows = FixedSnapshotScans.showsOnlyOwnRows(table, transaction);
         }

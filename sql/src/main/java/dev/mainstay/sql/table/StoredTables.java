@@ -177,6 +177,7 @@ public final class StoredTables implements TableAccess {
                             "materialized view \"" + table.name() + "\" has not been populated")
                     .withHint("Use the REFRESH MATERIALIZED VIEW command.");
         }
+        FixedSnapshotScans.checkDecodable(table, execution);
         return isPast
                 ? ScanSource.ofPast(table, index, execution, pastCatalogs)
                 : ScanSource.ofSnapshot(layout(table, execution), index, execution.transaction());

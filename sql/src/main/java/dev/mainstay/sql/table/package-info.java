@@ -8,7 +8,7 @@
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [ScanSource], [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
 ///   [LastWrite], [EntryProjection], [RowBitmap], [TidScan].
-/// - Scans beside DDL that is newer than the snapshot: [FixedSnapshotScans].
+/// - Scans beside DDL that is newer than the snapshot: [FixedSnapshotScans], [OwnRewrites].
 /// - Parallel scans: [KeyRangeSplitter], [CommittedTables].
 /// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [ExclusionCheck].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].

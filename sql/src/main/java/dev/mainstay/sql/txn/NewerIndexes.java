@@ -34,7 +34,7 @@ public final class NewerIndexes {
             long revision = newest.position().revision();
             // The DDL may run under a snapshot of its own, so the active view is not enough.
             for (var view : transaction.snapshots().openViews()) {
-                if (view.position().revision() < revision && differ(view, newest, from, to)) {
+                if (differ(view, newest, from, to)) {
                     builds.add(new Build(table, storage, revision));
                     return;
                 }
@@ -42,7 +42,11 @@ public final class NewerIndexes {
         }
     }
 
-    private static boolean differ(ReadView before, ReadView now, byte[] from, byte[] to) {
+    /// Returns whether two states have other rows between two keys.
+    public static boolean differ(ReadView before, ReadView now, byte[] from, byte[] to) {
+        if (before.position().revision() >= now.position().revision()) {
+            return false;
+        }
         try (var old = before.records(from, to, false);
                 var current = now.records(from, to, false)) {
             while (old.next()) {

@@ -22,7 +22,7 @@ public record StoredRow(byte[] value, int offset, long revision) {
         return record == null ? null : new StoredRow(record, VersionRecords.SQL_HEADER, 0);
     }
 
-    static @Nullable StoredRow of(byte @Nullable [] record) {
+    public static @Nullable StoredRow of(byte @Nullable [] record) {
         return record == null
                 ? null
                 : new StoredRow(

@@ -53,6 +53,9 @@ public final class TablesInUse {
 
     public final NewerIndexes newerIndexes;
 
+    /// The storage numbers that own rewrites have filled with other rows than a fixed snapshot has.
+    public final Set<Integer> storagesAfterSnapshot = new HashSet<>(0);
+
     TablesInUse(Transaction transaction, ReplicatedStore store, ReadSet readSet) {
         this.transaction = transaction;
         this.store = store;

@@ -90,6 +90,11 @@ public final class TransactionSnapshots {
         return current().view();
     }
 
+    /// Returns the oldest open view, which is the fixed snapshot if there is one.
+    public ReadView oldestView() {
+        return open.isEmpty() ? view() : open.getFirst().view;
+    }
+
     List<ReadView> openViews() {
         return open.stream().map(counted -> counted.view).toList();
     }
