@@ -26,6 +26,7 @@ final class ScheduleComparison {
     private static final Pattern DDL = Pattern.compile("(create or replace|create|alter|drop) ");
     private static final Pattern OBJECT_DDL =
             Pattern.compile(DDL + "(schema|type|domain|function) ");
+    private static final Pattern REINDEX = Pattern.compile("reindex index (\\w+)");
 
     private final SqlNodes postgres;
     private final SqlNodes mainstay;
@@ -35,6 +36,7 @@ final class ScheduleComparison {
     private final List<ScheduleStep> remaining;
     private final Map<Character, ScheduleStep> latestSteps = new HashMap<>();
     private final SerialHistory history = new SerialHistory();
+    private final TruncateReplay replay = new TruncateReplay();
     private final StringBuilder transcript = new StringBuilder();
 
     private final Map<Character, Integer> stepNumbers = new HashMap<>();
@@ -48,6 +50,9 @@ final class ScheduleComparison {
 
     /// The sessions that have begun a transaction above READ COMMITTED.
     private final Set<Character> withFixedSnapshot = new HashSet<>();
+
+    /// Mainstay's answers at the first difference, if only queries of fixed snapshots differ.
+    private final Map<Character, StepOutcome> differingReads = new HashMap<>();
 
     private int comparedSteps;
 
@@ -98,6 +103,9 @@ final class ScheduleComparison {
                 needsSerialOrder = SerialHistory.canCheck(schedule) && finishAlone(tested);
             }
         }
+        if (verdict instanceof Finding && replay.endsWith(differingReads, postgres, schedule)) {
+            return Accepted.SNAPSHOT_BEFORE_TRUNCATE;
+        }
         if (needsSerialOrder && !history.hasSerialOrder(postgres, mainstay.contents())) {
             return finding("no serial order explains what was committed", "");
         }
@@ -113,6 +121,7 @@ final class ScheduleComparison {
             stepNumbers.merge(step.session(), 1, Integer::sum);
             comparedSteps++;
             history.started(step);
+            replay.started(step);
             if (step.text().matches("begin .*(repeatable read|serializable)")) {
                 withFixedSnapshot.add(step.session());
             }
@@ -160,11 +169,50 @@ final class ScheduleComparison {
         history.noteCommits(actual);
         var verdict = differing.isEmpty() ? Accepted.EQUAL : judge(differing, expected, actual);
         if (verdict instanceof Finding && mayDiffer() && !isBroken(actual)) {
-            var reason = explainWaitOfPostgres(differing, reference, actual);
+            noteDifferingReads(differing, expected, actual);
+            var reason =
+                    isReindexBesideReindex(differing, reference, expected, actual)
+                            ? Optional.of(Accepted.REINDEX_BESIDE_REINDEX)
+                            : explainWaitOfPostgres(differing, reference, actual);
             verdict = reason.isPresent() ? reason.get() : verdict;
         }
         actual.forEach(history::answered);
+        expected.forEach(replay::answered);
         return verdict;
+    }
+
+    private void noteDifferingReads(
+            Set<Character> differing,
+            Map<Character, StepOutcome> expected,
+            Map<Character, StepOutcome> actual) {
+        if (withFixedSnapshot.containsAll(differing)
+                && differing.stream()
+                        .allMatch(session ->
+                                outcomeOf(session, expected).isQueryResult()
+                                        && outcomeOf(session, actual).isQueryResult())) {
+            differing.forEach(session -> differingReads.put(session, outcomeOf(session, actual)));
+        }
+    }
+
+    /// Returns whether only Mainstay has stopped a REINDEX, while another transaction has rebuilt
+    /// another index of the table. A deadlock also changes the outcomes of the other sessions.
+    private boolean isReindexBesideReindex(
+            Set<Character> differing,
+            ScheduleSessions reference,
+            Map<Character, StepOutcome> expected,
+            Map<Character, StepOutcome> actual)
+            throws IOException {
+        for (char session : differing) {
+            var reindex = REINDEX.matcher(latestStep(session).text());
+            var other = outcomeOf(session, actual);
+            if (reindex.matches()
+                    && !isStopped(outcomeOf(session, expected))
+                    && (other.isWaiting() ? differing.size() == 1 : other.isError("40P01"))
+                    && reference.isOtherIndexLocked(session, reindex.group(1))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Asks PostgreSQL why a session waits that has its answer from Mainstay. The schedule cannot

@@ -100,6 +100,31 @@ class ScheduleComparisonTest {
     }
 
     @Test
+    void aTruncate_excusesOnlyTheRowsOfTheSnapshot() throws IOException {
+        assertThat(verdictAfterTruncate("values (10), (20)"))
+                .isEqualTo(Accepted.SNAPSHOT_BEFORE_TRUNCATE);
+        assertThat(verdictAfterTruncate("values (10)")).isInstanceOf(Finding.class);
+        assertThat(verdictAfterTruncate("values (10), (20), (30)")).isInstanceOf(Finding.class);
+    }
+
+    /// @param wrongRows what the wrong server shows of a table that had the values 10 and 20
+    private ScheduleVerdict verdictAfterTruncate(String wrongRows) throws IOException {
+        var schedule =
+                SqlSchedule.parse(
+                        """
+                        nodes 0 0
+                        A begin isolation level repeatable read
+                        A select 1
+                        B truncate w
+                        B insert into w values (3, 30)
+                        A select v from w union all select * from (%s) wrong where %s = 1
+                        """
+                                .formatted(wrongRows, ONE_IF_WRONG));
+        return ScheduleComparison.compare(
+                reference, wrong, schedule, Pace.QUICK, StepTiming.LOCKSTEP);
+    }
+
+    @Test
     void aDeadlock_isNoFinding() throws IOException {
         var schedule =
                 SqlSchedule.parse(

@@ -135,6 +135,19 @@ final class ScheduleSessions implements AutoCloseable {
                 .isEmpty();
     }
 
+    /// Returns whether PostgreSQL shows that another session has REINDEX's lock on another index of
+    /// the same table.
+    boolean isOtherIndexLocked(char name, String index) throws IOException {
+        var query =
+                """
+                select 1 from pg_index own join pg_index other using (indrelid)
+                  join pg_locks on relation = other.indexrelid
+                where own.indexrelid = to_regclass('INDEX') and relation <> own.indexrelid
+                  and pid <> %d and granted and mode = 'AccessExclusiveLock'
+                """;
+        return !askMonitor(name, query.replace("INDEX", index)).isEmpty();
+    }
+
     /// Gives the running steps a moment, and returns whether any of them still runs.
     private boolean collectAnswers(Map<Character, StepOutcome> outcomes) {
         CompletableFuture.allOf(running.values().toArray(CompletableFuture<?>[]::new))

@@ -39,6 +39,11 @@ sealed interface ScheduleVerdict {
         /// PostgreSQL's REINDEX and the table's readers wait for each other at the lock of the
         /// index.
         REINDEX_BESIDE_READERS,
+        /// Mainstay's REINDEX waited for the open REINDEX of another index of the table.
+        REINDEX_BESIDE_REINDEX,
+        /// Mainstay showed the snapshot's rows of a table that was truncated after the snapshot:
+        /// [TruncateReplay].
+        SNAPSHOT_BEFORE_TRUNCATE,
 
         /// Mainstay refused a scan after the insert of a key that was freed after the snapshot.
         STRICTER_REUSE_OF_KEY,

@@ -31,6 +31,10 @@ record StepOutcome(String status, List<String> rows, String message) {
         return status.equals(ERROR + sqlState);
     }
 
+    boolean isQueryResult() {
+        return status.startsWith("SELECT ");
+    }
+
     boolean isWaiting() {
         return equals(WAITS);
     }
