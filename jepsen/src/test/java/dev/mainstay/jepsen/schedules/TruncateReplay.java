@@ -16,7 +16,7 @@ final class TruncateReplay {
               set local session_replication_role = replica;
               for emptied in
                 with recursive tables (id) as (
-                  select '%s'::regclass::oid
+                  select 'TABLE'::regclass::oid
                   union select conrelid from pg_constraint join tables on confrelid = id)
                 select id from tables
               loop
@@ -39,7 +39,7 @@ final class TruncateReplay {
         if (outcome.status().equals("TRUNCATE TABLE")) {
             int position = Objects.requireNonNull(latestPositions.get(session));
             var table = steps.get(position).text().replaceAll("^truncate | cascade$", "");
-            steps.set(position, ScheduleStep.of(session, DELETE.formatted(table)));
+            steps.set(position, ScheduleStep.of(session, DELETE.replace("TABLE", table)));
             hasTruncated = true;
         }
     }

@@ -4,18 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.CastCatalog;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.function.CastCatalog;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
