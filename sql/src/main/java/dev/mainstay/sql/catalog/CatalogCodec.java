@@ -326,14 +326,16 @@ public final class CatalogCodec {
                 .number(Float.floatToIntBits(label.order()))
                 .text(label.label())
                 .since(Feature.ENUM_FRACTIONS)
-                .text(label.fraction());
+                .text(label.fraction())
+                .since(Feature.FORMER_LABELS)
+                .list(label.formerLabels(), CatalogFieldWriter::text);
     }
 
     private static EnumValue label(CatalogFieldReader from) {
         int oid = from.number();
         float order = Float.intBitsToFloat(from.number());
         var label = from.text();
-        return new EnumValue(oid, order, from.text(), label);
+        return new EnumValue(oid, order, from.text(), label, from.list(CatalogFieldReader::text));
     }
 
     private static void check(CatalogFieldWriter to, UserType.Check check) {

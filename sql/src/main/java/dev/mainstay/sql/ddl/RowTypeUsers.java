@@ -8,6 +8,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Finds stored columns that contain values of a type. Such a column keeps the type's relation from
 /// changing its columns.
@@ -68,6 +69,23 @@ final class RowTypeUsers {
         return !column.isDropped() && uses(column.type());
     }
 
+    /// Returns whether the column contains values of the type within a domain that is an element of
+    /// an array or a field of a row.
+    boolean isUsedByNestedDomain(Relation.Column column) {
+        return !column.isDropped() && hasNestedDomain(column.type(), false);
+    }
+
+    private boolean hasNestedDomain(int oid, boolean isNested) {
+        var type = ddl.view().type(oid);
+        if (type == null) {
+            return false;
+        }
+        if (type.kind() == TypeKind.DOMAIN) {
+            return isNested ? uses(oid) : hasNestedDomain(type.base(), false);
+        }
+        return parts(type).anyMatch(part -> hasNestedDomain(part, true));
+    }
+
     private static SqlException refusal(RelationDraft relation, String column) {
         boolean isType = relation.kind == RelationKind.COMPOSITE_TYPE;
         return new SqlException(
@@ -89,17 +107,20 @@ final class RowTypeUsers {
     }
 
     private boolean uses(PgType type) {
+        return type.kind() == TypeKind.DOMAIN
+                ? uses(type.base())
+                : parts(type).anyMatch(this::uses);
+    }
+
+    /// Returns the type of an array's elements, or the types of a row's fields.
+    private IntStream parts(PgType type) {
         Interrupts.check();
-        if (type.kind() == TypeKind.DOMAIN) {
-            return uses(type.base());
-        }
         if (type.isArray()) {
-            return uses(type.element());
+            return IntStream.of(type.element());
         }
-        Relation parts =
-                type.kind() == TypeKind.COMPOSITE ? ddl.view().relation(type.relation()) : null;
-        return parts != null
-                && parts.columns().stream()
-                        .anyMatch(part -> !part.isDropped() && uses(part.type()));
+        var row = type.kind() == TypeKind.COMPOSITE ? ddl.view().relation(type.relation()) : null;
+        return row == null
+                ? IntStream.empty()
+                : row.columns().stream().filter(field -> !field.isDropped()).mapToInt(Relation.Column::type);
     }
 }

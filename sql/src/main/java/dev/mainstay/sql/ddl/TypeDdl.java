@@ -9,6 +9,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +148,7 @@ final class TypeDdl {
                 type.references());
     }
 
-    private static List<EnumValue> renamed(UserType type, String old, String name) {
+    private List<EnumValue> renamed(UserType type, String old, String name) {
         var labels = new ArrayList<>(type.labels());
         int at = indexOf(labels, old);
         if (at < 0) {
@@ -157,8 +158,25 @@ final class TypeDdl {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT, "enum label \"" + name + "\" already exists");
         }
-        labels.set(at, labels.get(at).renamed(name));
+        var value = labels.get(at);
+        if (!ddl.allows(Feature.FORMER_LABELS)) {
+            checkNotStoredByLabel(type);
+        } else if (labels.stream().noneMatch(label -> label.formerLabels().contains(old))) {
+            value = value.keepingLabel();
+        }
+        labels.set(at, value.renamed(name));
         return labels;
+    }
+
+    /// Throws 55000 if a column may hold the enum's labels, which the rename would make unreadable.
+    private void checkNotStoredByLabel(UserType type) {
+        var users = new RowTypeUsers(ddl, type.oid());
+        for (var table : ddl.view().relationsUsingType(type.oid())) {
+            if (table.storage() != 0
+                    && table.columns().stream().anyMatch(users::isUsedByNestedDomain)) {
+                throw Feature.FORMER_LABELS.unavailable();
+            }
+        }
     }
 
     private static int indexOf(List<EnumValue> labels, String label) {

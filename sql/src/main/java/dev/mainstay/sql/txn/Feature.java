@@ -99,6 +99,9 @@ public enum Feature {
 
     /// A node tells the leader the `deadlock_timeout` of its lock owners.
     DEADLOCK_TIMEOUTS(4, "deadlock_timeout on a follower"),
+
+    /// An enum value keeps its former labels, by which older builds have stored it.
+    FORMER_LABELS(4, "RENAME VALUE of an enum whose domain is stored in an array or a row"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

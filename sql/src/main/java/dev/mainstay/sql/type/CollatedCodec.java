@@ -26,6 +26,11 @@ public record CollatedCodec(PgType plain, Collator collator) implements Codec {
     }
 
     @Override
+    public byte[] store(Object value) {
+        return plain.codec().store(value);
+    }
+
+    @Override
     public Object load(byte[] stored) {
         return plain.codec().load(stored);
     }

@@ -16,6 +16,7 @@ public final class EnumCodec implements Codec {
 
     private final String type;
     private final Map<String, EnumValue> byLabel = new HashMap<>();
+    private final Map<String, EnumValue> byFormerLabel = new HashMap<>();
     private final Map<Integer, EnumValue> byId = new HashMap<>();
 
     public EnumCodec(String type, Collection<EnumValue> labels) {
@@ -23,6 +24,7 @@ public final class EnumCodec implements Codec {
         for (var label : labels) {
             byLabel.put(label.label(), label);
             byId.put(label.oid(), label);
+            label.formerLabels().forEach(former -> byFormerLabel.put(former, label));
         }
     }
 
@@ -60,14 +62,19 @@ public final class EnumCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        var stored =
-                binary.length == STORED_LENGTH && binary[0] == 0
-                        ? byId.get(ByteBuffer.wrap(binary).getInt(1))
-                        : null;
-        if (stored != null) {
-            return stored;
-        }
         return parse(BinaryInput.text(binary), typmod, Formats.DEFAULT);
+    }
+
+    /// Reads an oid, or a label: up to release 0.3, a domain within an array or a row stored its
+    /// enums by label. Such a label is older than every recorded rename, so a former label wins
+    /// over a current one.
+    @Override
+    public Object load(byte[] stored) {
+        var value =
+                stored.length == STORED_LENGTH && stored[0] == 0
+                        ? byId.get(ByteBuffer.wrap(stored).getInt(1))
+                        : byFormerLabel.get(BinaryInput.text(stored));
+        return value != null ? value : decode(stored, -1);
     }
 
     @Override
