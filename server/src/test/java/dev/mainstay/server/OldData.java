@@ -43,7 +43,7 @@ final class OldData implements AutoCloseable {
         node = Node.start(config);
     }
 
-    private static void unpack(String archive, Path directory) throws IOException {
+    static void unpack(String archive, Path directory) throws IOException {
         try (var files = new ZipInputStream(OldData.class.getResourceAsStream(archive))) {
             for (var file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
                 var target = directory.resolve(file.getName());

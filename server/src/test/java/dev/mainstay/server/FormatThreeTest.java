@@ -1,0 +1,280 @@
+package dev.mainstay.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.client.proto.LeaseGrpc;
+import dev.mainstay.client.proto.LeaseRevokeRequest;
+import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
+import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.server.archive.recovery.ArchiveRestore;
+import dev.mainstay.server.archive.recovery.ArchiveVerification;
+import dev.mainstay.server.archive.recovery.RecoveryPlan;
+import dev.mainstay.server.archive.recovery.RecoveryProgress;
+import dev.mainstay.server.archive.recovery.RecoveryTarget;
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.restore.ClusterSeeding;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Opens a data directory, a backup and an archive that release 0.3 wrote. The script
+/// `/formats/3/make` has filled them from `early.sql` and `late.sql`, and has recorded the release's
+/// answers to `queries.sql`. Each of the three has two large transactions whose intents are not
+/// folded, and two slots that have read nothing.
+class FormatThreeTest implements RecoveryProgress {
+
+    @TempDir private Path folder;
+
+    private InProcessNode node;
+
+    @Override
+    public TransferMonitor begin(String phase, long bytes) {
+        return TransferMonitor.NONE;
+    }
+
+    @Override
+    public void say(String line) {}
+
+    @BeforeEach
+    void configure() throws Exception {
+        node = InProcessNode.configure(folder, "n0");
+    }
+
+    @Test
+    void theDataDirectory_opensWhole() throws Exception {
+        OldData.unpack("/formats/3/data.zip", node.config().directory());
+        checkWhole(false, "1");
+        try (var _ = Node.start(node.config())) {
+            awaitRebuiltIndexes();
+            try (var connection = connect("postgres")) {
+                checkRenamedLabels(connection);
+            }
+        }
+    }
+
+    @Test
+    void theBackup_restoresWhole() throws Exception {
+        OldData.unpack("/formats/3/backup.zip", folder);
+        restore(InitialState.ofBackup(folder.resolve("backup")));
+        checkWhole(true, "1");
+    }
+
+    @Test
+    void theArchive_verifies_andRestoresWholeToAPointInItsLog() throws Exception {
+        var archive = folder.resolve("archive");
+        OldData.unpack("/formats/3/archive.zip", archive);
+        try (var files = ArchiveFiles.open("file://" + archive, node.config().archive())) {
+            var timeline = new Timeline(files, archive.toFile().list()[0]);
+            new ArchiveVerification(timeline, folder.resolve("scratch"), this).run();
+            var target = RecoveryTarget.ofName("before the mistake");
+            restore(ArchiveRestore.checked(RecoveryPlan.of(files, null, target, this), this));
+        }
+        checkWhole(true, "0");
+    }
+
+    private void restore(InitialState state) throws Exception {
+        try (var seeding = new ClusterSeeding(node.config().directory())) {
+            state.writeTo(seeding.image());
+            var self = MemberAddresses.member(node.id(), node.config());
+            seeding.finish(new Bootstrap(node.id(), 1, List.of(self)));
+        }
+    }
+
+    /// @param mistakes the number of rows in the table that was filled after the restore point
+    private void checkWhole(boolean isRestored, String mistakes) throws Exception {
+        try (var _ = Node.start(node.config())) {
+            node.awaitSql("select pg_is_in_recovery()", "f");
+            try (var holder = connect("postgres"); var connection = connect("postgres")) {
+                // The leader's rebuild would replace the release's indexes during the checks.
+                run(holder, "begin", "lock doc, diary in share update exclusive mode");
+                if (isRestored) {
+                    // A restored slot waits until somebody confirms its consumer's position.
+                    run(connection, "select pg_replication_slot_advance(slot_name, confirmed_flush_lsn) from pg_replication_slots");
+                }
+                checkAnswers(connection);
+                Await.until("the intents are folded", this::isFolded);
+                checkAnswers(connection);
+                node.awaitSql("create extension amcheck", "");
+                checkIndexes(connection);
+                checkWrites(connection);
+                checkIndexes(connection);
+            }
+            checkSecondDatabase(mistakes);
+            checkLease();
+        }
+    }
+
+    private Connection connect(String database) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres&preferQueryMode=simple"
+                        .formatted(node.config().listen().sqlPort(), database));
+    }
+
+    private static List<String> lines(String file) throws IOException {
+        try (var in = FormatThreeTest.class.getResourceAsStream("/formats/3/" + file)) {
+            return new String(in.readAllBytes(), UTF_8).lines().toList();
+        }
+    }
+
+    private static void run(Connection connection, String... statements) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            for (var text : statements) {
+                statement.execute(text);
+            }
+        }
+    }
+
+    private static void checkAnswers(Connection connection) throws Exception {
+        var queries = lines("queries.sql");
+        var recorded = lines("answers.txt");
+        for (var query : queries) {
+            var expected =
+                    recorded.stream()
+                            .skip(recorded.indexOf(query) + 1L)
+                            .takeWhile(line -> !queries.contains(line))
+                            .toList();
+            assertThat(OldData.ask(connection, query)).as(query).isNotEmpty().isEqualTo(expected);
+        }
+    }
+
+    private boolean isFolded() {
+        var page = "http://127.0.0.1:%d/metrics".formatted(node.config().listen().httpPort());
+        try (var in = URI.create(page).toURL().openStream()) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .contains("\nmainstay_store_unfolded_transactions 0");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Waits for the five expression indexes and partial indexes. A rebuilt index has a higher
+    /// `relfilenode` than the table `bulk`.
+    private void awaitRebuiltIndexes() throws InterruptedException {
+        node.awaitSql(
+                """
+                select count(*) = 5 and bool_and(relfilenode > pg_relation_filenode('bulk'))
+                from pg_index join pg_class c on c.oid = indexrelid
+                where indexprs is not null or indpred is not null
+                """,
+                "t");
+    }
+
+    private static void checkIndexes(Connection connection) throws SQLException {
+        var checked =
+                OldData.ask(
+                        connection,
+                        """
+                        select bt_index_check(indexname::regclass, true) from pg_indexes
+                        where schemaname = 'public'
+                        """);
+        assertThat(checked).hasSize(31);
+    }
+
+    private static void checkWrites(Connection connection) throws SQLException {
+        run(
+                connection,
+                "select count(*) from pg_logical_slot_get_changes('decoded', null, null)",
+                "update bulk set n = 99 where id = 3000",
+                "delete from large where id = 1",
+                "insert into sale values ('2020-05-05', 21, 1)");
+        assertThat(
+                        OldData.ask(
+                                connection,
+                                """
+                                select data from pg_logical_slot_get_changes('decoded', null, null)
+                                where data like 'table%'
+                                """))
+                .containsExactly(
+                        "table public.bulk: UPDATE: id[integer]:3000 n[integer]:99",
+                        "table public.large: DELETE: id[integer]:1",
+                        "table public.sale_2020: INSERT: day[date]:'2020-05-05' id[integer]:21"
+                                + " amount[numeric]:1");
+        run(
+                connection,
+                "update doc set title = title || '!', owner = 'bob', tags = '{}' where id < 9",
+                "insert into doc (title) values ('new')");
+        assertThatThrownBy(() -> run(connection, "insert into bulk values (2999, 0)"))
+                .hasMessageContaining("bulk_pkey");
+        assertThatThrownBy(() -> run(connection, "insert into doc (title) values ('TITLE 20')"))
+                .hasMessageContaining("doc_upper");
+        assertThatThrownBy(() -> run(connection, "update doc set span = '[1,99)' where id = 20"))
+                .hasMessageContaining("doc_owner_span_excl");
+        run(connection, "set role ann");
+        assertThat(OldData.ask(connection, "select count(*) from doc")).containsExactly("11");
+        run(connection, "reset role");
+    }
+
+    private void checkSecondDatabase(String mistakes) throws SQLException {
+        try (var second = connect("second")) {
+            run(
+                    second,
+                    "insert into note (text) values ('new')",
+                    "create extension amcheck",
+                    "select bt_index_check('note_text_key', true)");
+            assertThat(OldData.ask(second, "select text from note order by id"))
+                    .containsExactly("early", "late", "new");
+            assertThat(OldData.ask(second, "select count(*) from mistake")).containsExactly(mistakes);
+        }
+    }
+
+    private void checkLease() throws Exception {
+        long id = Long.parseLong(node.sql("select max(lease) from kv"));
+        var question = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
+        var lease = node.call(to -> LeaseGrpc.newBlockingStub(to).leaseTimeToLive(question));
+        assertThat(lease.getGrantedTTL()).isEqualTo(8_000_000_000L);
+        assertThat(lease.getKeysCount()).isEqualTo(2);
+        var revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
+        var _ = node.call(to -> LeaseGrpc.newBlockingStub(to).leaseRevoke(revoke));
+        assertThat(node.sql("select string_agg(key, ',') from kv")).isEqualTo("fruit/apple");
+    }
+
+    /// Swaps two labels, and gives the label of a third value to a new one.
+    private static void checkRenamedLabels(Connection connection) throws SQLException {
+        run(
+                connection,
+                "alter type mood rename value 'sad' to 'swap'",
+                "alter type mood rename value 'ok' to 'sad'",
+                "alter type mood rename value 'swap' to 'ok'",
+                "alter type mood rename value 'glad' to 'happy'",
+                "alter type mood add value 'glad'",
+                "insert into diary (id, many) values (4, '{glad,sad}')",
+                "alter type mood rename value 'glad' to 'elated'",
+                "update diary set one = 'happy' where id = 2",
+                "insert into shelf values ('{happy}')");
+        assertThat(OldData.ask(connection, "select * from diary order by id"))
+                .containsExactly(
+                        "1|ok|ok|{ok,sad,NULL}|(1,ok)|{\"(2,sad)\"}|{\"{ok,happy}\"}|{\"(3,ok)\"}|{[1.0]}|{1.50}|{ok}",
+                        "2|sad|happy|{sad}|(4,sad)|{}|||||{ok}",
+                        "3|||{happy,ok}|||||||{ok}",
+                        "4|||{elated,sad}|||||||{ok}");
+        assertThat(OldData.ask(connection, "select id from diary where many[1]::mood = 'happy'"))
+                .containsExactly("3");
+        assertThat(OldData.ask(connection, "select tableoid::regclass, many from shelf order by 2"))
+                .containsExactly("shelf_sad|{ok}", "shelf_rest|{sad}", "shelf_rest|{happy}");
+        assertThat(OldData.ask(connection, "select * from moods order by many"))
+                .containsExactly("{ok,sad,NULL}", "{sad}");
+        checkIndexes(connection);
+        var published =
+                """
+                select count(*) from pg_logical_slot_peek_binary_changes('published', null, null,
+                    'proto_version', '1', 'publication_names', 'everything')
+                where position('{glad,sad}' in data) > 0
+                """;
+        assertThat(OldData.ask(connection, published)).containsExactly("2");
+    }
+}
