@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Opens a data directory, a backup and an archive that release 0.3 wrote. The script
-/// `/formats/3/make` has filled them from `early.sql` and `late.sql`, and has recorded the release's
-/// answers to `queries.sql`. Each of the three has two large transactions whose intents are not
-/// folded, and two slots that have read nothing.
+/// `/formats/3/make` has filled them from `early.sql` and `late.sql`, and has recorded the
+/// release's answers to `queries.sql`. Each of the three has two large transactions whose intents
+/// are not folded, and two slots that have read nothing.
 class FormatThreeTest implements RecoveryProgress {
 
     @TempDir private Path folder;
@@ -99,12 +99,16 @@ class FormatThreeTest implements RecoveryProgress {
     private void checkWhole(boolean isRestored, String mistakes) throws Exception {
         try (var _ = Node.start(node.config())) {
             node.awaitSql("select pg_is_in_recovery()", "f");
-            try (var holder = connect("postgres"); var connection = connect("postgres")) {
+            try (var holder = connect("postgres");
+                    var connection = connect("postgres")) {
                 // The leader's rebuild would replace the release's indexes during the checks.
                 run(holder, "begin", "lock doc, diary in share update exclusive mode");
                 if (isRestored) {
                     // A restored slot waits until somebody confirms its consumer's position.
-                    run(connection, "select pg_replication_slot_advance(slot_name, confirmed_flush_lsn) from pg_replication_slots");
+                    run(
+                            connection,
+                            "select pg_replication_slot_advance(slot_name, confirmed_flush_lsn)"
+                                    + " from pg_replication_slots");
                 }
                 checkAnswers(connection);
                 Await.until("the intents are folded", this::isFolded);
@@ -228,7 +232,8 @@ class FormatThreeTest implements RecoveryProgress {
                     "select bt_index_check('note_text_key', true)");
             assertThat(OldData.ask(second, "select text from note order by id"))
                     .containsExactly("early", "late", "new");
-            assertThat(OldData.ask(second, "select count(*) from mistake")).containsExactly(mistakes);
+            assertThat(OldData.ask(second, "select count(*) from mistake"))
+                    .containsExactly(mistakes);
         }
     }
 

@@ -121,6 +121,8 @@ final class RowTypeUsers {
         var row = type.kind() == TypeKind.COMPOSITE ? ddl.view().relation(type.relation()) : null;
         return row == null
                 ? IntStream.empty()
-                : row.columns().stream().filter(field -> !field.isDropped()).mapToInt(Relation.Column::type);
+                : row.columns().stream()
+                        .filter(field -> !field.isDropped())
+                        .mapToInt(Relation.Column::type);
     }
 }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param fraction binary digits that end with 1; empty unless the label was added where no `float`
 ///   was left between its neighbours
 /// @param formerLabels the labels that mean this value in stored data: see [EnumCodec#load]
-public record EnumValue(int oid, float order, String fraction, String label, List<String> formerLabels)
+public record EnumValue(
+        int oid, float order, String fraction, String label, List<String> formerLabels)
         implements Comparable<EnumValue> {
 
     public EnumValue(int oid, float order, String label) {
