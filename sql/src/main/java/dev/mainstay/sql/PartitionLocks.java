@@ -8,8 +8,6 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.PartitionPruning;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.PlanTree;
-import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +63,7 @@ record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis sta
 
     private static List<Plan> unpruned(Plan.Children step, Execution execution) {
         var pruning = step.pruning();
-        if (pruning == null
-                || pruning.filter().expressions().stream()
-                        .anyMatch(value -> ExprTree.contains(value, PartitionLocks::needsRows))) {
+        if (pruning == null || pruning.needsRows()) {
             return step.inputs();
         }
         return new PartitionPruning(
@@ -81,10 +77,5 @@ record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis sta
                         .filter(input -> input >= 0)
                         .mapToObj(step.inputs()::get)
                         .toList();
-    }
-
-    private static boolean needsRows(Expr node) {
-        return node instanceof Expr.SubPlan
-                || (node instanceof Expr.Param parameter && parameter.isExecution());
     }
 }

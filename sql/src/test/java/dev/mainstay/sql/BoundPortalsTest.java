@@ -50,6 +50,29 @@ class BoundPortalsTest {
     }
 
     @Test
+    void suspendedQuery_followsTheRoleAndTheSettings() {
+        sessions.ask("create role ann; set app.tenant = 'a'");
+        bind("select current_user = 'ann', upper(current_setting('app.tenant')) from t");
+        assertThat(execute(1)).isEqualTo("f|A\n");
+        sessions.ask("set role ann; set app.tenant = 'b'");
+
+        assertThat(execute(0)).isEqualTo("t|B\nSELECT 1\n");
+    }
+
+    @Test
+    void suspendedQuery_followsFunctionsAndEnumLabels() {
+        var function =
+                "create or replace function f() returns int stable language plpgsql"
+                        + " as 'begin return %d; end'";
+        sessions.ask("create type mood as enum ('ok'); " + function.formatted(1));
+        bind("select f(), 'ok'::mood, array['ok'::mood] from t");
+        assertThat(execute(1)).isEqualTo("1|ok|{ok}\n");
+        sessions.ask("alter type mood rename value 'ok' to 'fine'; " + function.formatted(2));
+
+        assertThat(execute(0)).isEqualTo("2|fine|{fine}\nSELECT 1\n");
+    }
+
+    @Test
     void write_takesItsSnapshotAtExecute() {
         bind("update t set v = 5");
         sessions.askOther("insert into t values (3, 0)");

@@ -146,6 +146,17 @@ public final class SessionCatalog {
         return known.snapshot;
     }
 
+    /// Returns the number of the transaction's last change that is not rolled back, or 0. Later
+    /// changes have greater numbers.
+    public long lastChange(Transaction transaction) {
+        var key = CatalogKeys.EPOCH.bytes();
+        var change =
+                transaction.equals(owner) && transaction.tables().hasWritten(key)
+                        ? change(transaction.getNewest(key))
+                        : null;
+        return change == null ? 0 : change.number;
+    }
+
     /// Records that a transaction changes objects that are newer than its fixed snapshot.
     public void noteDdlAfterSnapshot(Transaction transaction) {
         withNewerDdl = transaction;

@@ -138,7 +138,7 @@ public final class Execution implements AutoCloseable {
     }
 
     public CatalogView catalog() {
-        return env.catalog();
+        return env.planCatalog();
     }
 
     public Transaction transaction() {
@@ -160,7 +160,7 @@ public final class Execution implements AutoCloseable {
     public PgType type(int oid) {
         var type = Types.of(oid);
         if (type == null) {
-            type = env.catalog().type(oid);
+            type = catalog().type(oid);
         }
         if (type == null) {
             throw new SqlException(

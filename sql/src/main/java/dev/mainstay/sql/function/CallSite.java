@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function;
 
+import java.util.function.UnaryOperator;
+import java.util.ArrayList;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Inet;
@@ -48,6 +50,14 @@ public record CallSite(
     public CallSite withCheckedRole(int role) {
         return new CallSite(
                 env, argumentTypes, resultType, isVariadic, columns, collation, collator, role);
+    }
+
+    /// Returns this call with other definitions of its argument types.
+    public CallSite withTypes(UnaryOperator<PgType> current) {
+        var types = new ArrayList<>(argumentTypes);
+        types.replaceAll(current);
+        return new CallSite(
+                env, types, resultType, isVariadic, columns, collation, collator, checkedRole);
     }
 
     /// Returns the type of the first argument under the call's collator.

@@ -20,6 +20,23 @@ public interface Env {
     /// The catalog as the statement sees it.
     CatalogView catalog();
 
+    /// Returns the catalog that the running plan fits. It is older than [#catalog] if the
+    /// transaction has run DDL while the query was open.
+    default CatalogView planCatalog() {
+        return catalog();
+    }
+
+    /// Runs `work`, for which [#catalog] is the [#planCatalog].
+    default void runWithPlanCatalog(Runnable work) {
+        work.run();
+    }
+
+    /// Returns a number that changes whenever a stable function may return another result: after a
+    /// SET, and when the session has done other work between two rows of the running query.
+    default int stateVersion() {
+        return 0;
+    }
+
     /// Returns a catalog with all that has changed since the statement began, by DDL of other
     /// transactions or of the statement's own functions.
     default CatalogView newestCatalog() {

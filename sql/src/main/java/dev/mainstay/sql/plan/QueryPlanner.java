@@ -182,13 +182,31 @@ final class QueryPlanner {
         if (!query.distinct.isEmpty()) {
             steps = distinct(steps, targets);
         }
-        steps = sorts.sorted(steps, keys(query.orderBy), top());
+        steps = sorts.sorted(steps, keys(query.orderBy), top(), beforeSort(targets));
         if (locks.entries().isEmpty()) {
             return steps;
         }
         var best = Candidates.least(steps, cost -> costs.limited(cost, offset, limit).total());
         // The newest version of a row may belong elsewhere in the order.
         return List.of(best.unordered(locks.plan(best, source).plan()));
+    }
+
+    /// Returns the results to compute before ORDER BY's sort. As in PostgreSQL, a cheap stable
+    /// expression then has the settings of the first FETCH in all rows. Outside DECLARE, a LIMIT
+    /// saves more by computing it last.
+    private List<Expr> beforeSort(List<Expr> targets) {
+        if (query.orderBy.isEmpty()
+                || !query.rowMarks.isEmpty()
+                || (limit != null && !query.isCursor)) {
+            return List.of();
+        }
+        return results(targets).stream()
+                .filter(result ->
+                        ExprTree.contains(result, VolatilityCheck::isStableItself)
+                                && !ExprTree.contains(result, Costs::isExpensive)
+                                && !VolatilityCheck.isVolatile(result)
+                                && !PlanDraft.hasSet(result))
+                .toList();
     }
 
     /// Returns the orders in which the steps above the joins, or the enclosing level, want rows.

@@ -36,6 +36,12 @@ final class SortPlanner {
     ///
     /// @param top how many leading rows are needed, or null for all
     List<PlanDraft> sorted(List<PlanDraft> inputs, List<Expr.SortKey> keys, @Nullable Expr top) {
+        return sorted(inputs, keys, top, List.of());
+    }
+
+    /// @param columns expressions to compute below the sort step, if one is needed
+    List<PlanDraft> sorted(
+            List<PlanDraft> inputs, List<Expr.SortKey> keys, @Nullable Expr top, List<Expr> columns) {
         var significant = orders.significant(keys);
         if (significant.isEmpty()) {
             return inputs;
@@ -45,7 +51,7 @@ final class SortPlanner {
         var steps = new ArrayList<PlanDraft>();
         for (var input : inputs) {
             if (input.equals(cheapest) || SortOrders.shared(input.order(), wanted) > 0) {
-                steps.add(sort(input, significant, top));
+                steps.add(sort(input, significant, top, columns));
             }
         }
         return Candidates.pruned(steps);
@@ -70,21 +76,23 @@ final class SortPlanner {
             }
             if (!order.isEmpty() || significant.isEmpty() || !costs.isEnabled("enable_hashagg")) {
                 order.addAll(significant);
-                steps.add(sort(input, orders.significant(order), null));
+                steps.add(sort(input, orders.significant(order), null, List.of()));
             }
         }
         return steps;
     }
 
     /// @param keys only significant keys
-    private PlanDraft sort(PlanDraft step, List<Expr.SortKey> keys, @Nullable Expr top) {
+    private PlanDraft sort(PlanDraft step, List<Expr.SortKey> keys, @Nullable Expr top, List<Expr> columns) {
         var wanted = orders.of(keys);
         int shared = SortOrders.shared(step.order(), wanted);
         if (shared == keys.size()) {
             return step;
         }
         int presorted = costs.isEnabled("enable_incremental_sort") ? shared : 0;
-        var ready = step.withColumns(keys.stream().map(Expr.SortKey::expression).toList(), costs);
+        var needed = new ArrayList<>(columns);
+        keys.forEach(key -> needed.add(key.expression()));
+        var ready = step.withColumns(needed, costs);
         var input = ready.plan().cost();
         var cost =
                 presorted == 0

@@ -28,6 +28,14 @@ final class VolatilityCheck {
         };
     }
 
+    /// Whether the node alone is built in, and may depend on the role or the settings.
+    static boolean isStableItself(Expr expression) {
+        var function = BuiltInProcedures.of(ExprTree.function(expression));
+        return expression instanceof Expr.SqlValue
+                || expression instanceof Expr.CoerceViaText
+                || (function != null && function.volatility() == Volatility.STABLE);
+    }
+
     private static boolean isVolatile(int oid) {
         var function = BuiltInProcedures.of(oid);
         return function == null || function.volatility() == Volatility.VOLATILE;

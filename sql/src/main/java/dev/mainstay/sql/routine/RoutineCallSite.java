@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class RoutineCallSite {
 
     final Signature signature;
+    final RoutineExecutor.Callee callee;
 
     /// An empty result, which describes the result type.
     final RoutineResults shape;
@@ -19,8 +20,9 @@ final class RoutineCallSite {
     private @Nullable Frame idle;
 
     RoutineCallSite(
-            Signature signature, RoutineResults shape, RoutineExecutor.Body body, long epoch) {
+            Signature signature, RoutineExecutor.Callee callee, RoutineResults shape, RoutineExecutor.Body body, long epoch) {
         this.signature = signature;
+        this.callee = callee;
         this.shape = shape;
         this.body = body;
         this.epoch = epoch;

@@ -61,11 +61,14 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
         /// Throws unless a role may execute the routine.
         ///
-        /// @param role 0 for the current user
+        /// @param role 0 for the current user, or the user who has opened the running query
         void check(Routine routine, int role);
 
+        /// Returns what a call of a function runs.
+        Callee callee(int function);
+
         /// Runs a routine's body with the routine's settings, and with the read view that it needs.
-        <T extends @Nullable Object> T within(Routine routine, Inner<T> code);
+        <T extends @Nullable Object> T within(Callee callee, Inner<T> code);
 
         /// Runs the SQL of a built-in function as that of a stable function.
         void readOnly(Runnable code);
@@ -75,6 +78,11 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             T run();
         }
     }
+
+    /// The definitions that a call uses. They differ only after DDL under an open query.
+    ///
+    /// @param options the definition whose SECURITY DEFINER and SET apply
+    public record Callee(Routine body, Routine options) {}
 
     /// A compiled routine body.
     sealed interface Body permits PlpgsqlBody, SqlBody {
@@ -135,7 +143,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         var site = site(trigger);
         if (site == null) {
             var routine = Objects.requireNonNull(catalog().routine(trigger.function()));
-            site = open(trigger, Signature.ofTrigger(routine, table, trigger));
+            site = open(trigger, Signature.ofTrigger(routine, table, trigger), new Callee(routine, routine));
         }
         var arguments =
                 TriggerVariables.values(catalog(), table, trigger, event, before, now, changes);
@@ -210,7 +218,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private RoutineResults run(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
         var site = site(call);
         if (site == null) {
-            var routine = Objects.requireNonNull(catalog().routine(procedure.oid()));
+            var callee = environment.callee(procedure.oid());
+var routine = callee.body();
             if (routine.returnType() == Oids.TRIGGER) {
                 throw CompileErrors.locate(
                         new SqlException(
@@ -221,7 +230,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         0);
             }
             environment.check(routine, call.checkedRole());
-            site = open(call, Signature.of(routine, call));
+            site = open(call, Signature.of(routine, call), callee);
         }
         return run(site, arguments);
     }
@@ -232,15 +241,14 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         return known == null || known.epoch != catalog().epoch() ? null : known;
     }
 
-    private RoutineCallSite open(Object caller, Signature signature) {
-
+    private RoutineCallSite open(Object caller, Signature signature, Callee callee) {
         if (sites.size() > SITES_KEPT) {
             sites.values().forEach(RoutineCallSite::close);
             sites.clear();
         }
         var site =
                 new RoutineCallSite(
-                        signature,
+                        signature, callee,
                         signature.results(catalog(), UNUSED),
                         body(signature),
                         catalog().epoch());
@@ -251,7 +259,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private RoutineResults run(RoutineCallSite site, @Nullable Object[] arguments) {
         var routine = site.signature.routine();
         return environment.within(
-                routine,
+                site.callee,
                 () -> {
                     var memory = routine.returnsSet() ? memory() : UNUSED;
                     var results = site.shape.fresh(memory);

@@ -1,21 +1,25 @@
 package dev.mainstay.sql.session;
 
+import java.util.Objects;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.StatementSnapshot;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A planned statement that has started, with the snapshot that it owns: the view of the store, the
-/// position in the transaction's own writes, and the catalog. Each row is computed under that
+/// A planned statement that has started, with the snapshot that it owns: the view of the store, and
+/// the position in the transaction's own writes. Each row is computed under that
 /// snapshot, whoever asks for the row and whatever has run since. That includes the scans and
 /// subplans that open late, large values, and stable functions.
+///
+/// The role, the settings and the definitions of functions are those of the moment: see
+/// [QueryCatalog].
 final class OpenQuery implements Rows {
 
     private final SessionContext context;
     private final Engine.Prepared plan;
     private final Rows rows;
     private final StatementSnapshot snapshot;
-    private final StatementCatalog catalog;
+    private final QueryCatalog catalog;
 
     /// The value of `ha.as_of` that has chosen the catalog.
     private final String point;
@@ -23,11 +27,15 @@ final class OpenQuery implements Rows {
     private final Supplier<@Nullable Object @Nullable []> nextInSnapshot;
     private boolean isClosed;
 
-    private OpenQuery(SessionContext context, Engine.Prepared plan, Rows rows) {
+    /// The value of [SessionEnv#events] after the last row.
+    private int events;
+
+    private OpenQuery(SessionContext context, Engine.Prepared plan, boolean isWriting, Rows rows) {
         this.context = context;
         this.plan = plan;
         this.rows = rows;
-        catalog = context.env.statementCatalog();
+        catalog = new QueryCatalog(context, isWriting);
+        events = context.env.events();
         point = context.asOf.point;
         var retained = context.transaction().snapshots().retain();
         snapshot = retained;
@@ -38,9 +46,10 @@ final class OpenQuery implements Rows {
     /// Starts a plan under the current statement's snapshot. The query is listed in
     /// [SessionContext#queries] until it is closed.
     static OpenQuery start(
-            SessionContext context, Engine.Prepared plan, @Nullable Object[] arguments) {
+            SessionContext context, CompiledStatement compiled, @Nullable Object[] arguments) {
+        var plan = Objects.requireNonNull(compiled.prepared());
         var rows = context.engine().run(plan, arguments, context.work());
-        var query = new OpenQuery(context, plan, rows);
+        var query = new OpenQuery(context, plan, !plan.isReadOnly() && !compiled.isQuery(), rows);
         context.queries.add(query);
         return query;
     }
@@ -55,7 +64,16 @@ final class OpenQuery implements Rows {
         if (isClosed) {
             return null;
         }
-        return context.env.call(catalog, point, nextInSnapshot);
+        if (events != context.env.events()) {
+            var _ =
+                    snapshot.call(() -> {
+                        catalog.resume();
+                        return catalog;
+                    });
+        }
+        var row = context.env.call(catalog, point, nextInSnapshot);
+        events = context.env.events();
+        return row;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.execute.expression.CurrentTypes;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.RowMoves;
@@ -37,6 +39,10 @@ final class Portal {
 
     private @Nullable RunningStatement running;
     private @Nullable PortalRows rows;
+
+    /// The result columns with the types of a catalog that is newer than the plan, or null.
+    private @Nullable List<ResultColumn> currentColumns;
+
     private boolean hasRun;
     private boolean isHeld;
     private boolean isFailed;
@@ -81,7 +87,30 @@ final class Portal {
 
     /// Returns the result columns, or null if the statement returns no rows.
     @Nullable List<ResultColumn> columns() {
+        if (currentColumns != null) {
+            return currentColumns;
+        }
         return running == null ? compiled.columns() : running.columns();
+    }
+
+    /// Makes a started query return its rows in the current definitions of their types.
+    ///
+    /// @param newer returns null if the catalog cannot have changed
+    void followTypes(Supplier<@Nullable CatalogView> newer) {
+        var plan = compiled.prepared();
+        var columns = columns();
+        if (plan == null || columns == null || !ResultColumn.canChange(columns)) {
+            return;
+        }
+        var catalog = newer.get();
+        var types =
+                catalog == null || catalog.epoch() == plan.catalogEpoch()
+                        ? null
+                        : new CurrentTypes(catalog);
+        var planned = Objects.requireNonNull(Objects.requireNonNull(running).columns());
+        currentColumns =
+                types == null ? null : planned.stream().map(one -> one.with(types)).toList();
+        rows().convertTo(types);
     }
 
     /// Returns the rows of a portal that has started.

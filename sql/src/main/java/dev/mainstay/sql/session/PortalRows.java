@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -40,6 +41,9 @@ final class PortalRows {
     private boolean isAtEnd;
     private @Nullable Object[] keys = Session.NO_ARGUMENTS;
 
+    /// The types in which rows are returned; null for those of the plan.
+    private @Nullable CurrentTypes types;
+
     /// @param isScroll null if neither SCROLL nor NO SCROLL was given
     PortalRows(Rows source, int keyCount, @Nullable Boolean isScroll) {
         this.source = source;
@@ -47,6 +51,10 @@ final class PortalRows {
         mustScroll = Boolean.TRUE.equals(isScroll);
         isScrollable = !Boolean.FALSE.equals(isScroll);
         stored = isScrollable ? new RowBuffer(HEAP_BYTES) : null;
+    }
+
+    void convertTo(@Nullable CurrentTypes current) {
+        types = current;
     }
 
     boolean isScrollable() {
@@ -120,7 +128,8 @@ final class PortalRows {
         return row;
     }
 
-    private @Nullable Object[] takeKeys(@Nullable Object[] row) {
+    private @Nullable Object[] takeKeys(@Nullable Object[] read) {
+        var row = types == null ? read : types.values(read);
         if (keyCount == 0) {
             return row;
         }

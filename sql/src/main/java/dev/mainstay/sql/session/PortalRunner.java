@@ -286,7 +286,7 @@ final class PortalRunner {
     /// columns are only counted.
     private @Nullable String send(
             Portal portal, RunningStatement running, short[] formats, long max) {
-        var columns = running.columns();
+        var columns = portal.columns();
         for (long count = 0; columns == null || max == 0 || count < max; count++) {
             var row = portal.rows().next();
             if (row == null) {

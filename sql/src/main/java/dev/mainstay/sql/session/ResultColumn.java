@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
 
@@ -13,6 +14,19 @@ public record ResultColumn(
 
     public ResultColumn(String name, PgType type) {
         this(name, type, -1, 0, 0, 0);
+    }
+
+    static boolean canChange(List<ResultColumn> columns) {
+        for (var column : columns) {
+            if (CurrentTypes.canChange(column.type)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    ResultColumn with(CurrentTypes types) {
+        return new ResultColumn(name, types.type(type), typmod, table, attribute, collation);
     }
 
     /// Returns whether a client that knows the columns `old` can take rows with the columns `now`.

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.routine.RoutineExecutor.Callee;
+import java.util.Objects;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Routine;
@@ -36,7 +38,17 @@ final class RoutineSessionState implements CallEnvironment {
     }
 
     @Override
-    public <T extends @Nullable Object> T within(Routine routine, Inner<T> code) {
+    public Callee callee(int function) {
+        var routine = context.view().routine(function);
+        var query = context.env.query();
+        return query == null
+                ? new Callee(Objects.requireNonNull(routine), routine)
+                : query.callee(function, routine);
+    }
+
+    @Override
+    public <T extends @Nullable Object> T within(Callee callee, Inner<T> code) {
+        var routine = callee.body();
         if (depth >= DEEPEST) {
             throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
                     .withDetail("Functions may call each other " + DEEPEST + " deep.");
@@ -46,7 +58,7 @@ final class RoutineSessionState implements CallEnvironment {
         context.addFunctions(functions);
         try {
             return context.callNested(
-                    routine.volatility() != Volatility.VOLATILE, () -> run(routine, code));
+                    routine.volatility() != Volatility.VOLATILE, () -> run(callee.options(), code));
         } finally {
             depth--;
             context.addFunctions(-functions);
@@ -67,10 +79,16 @@ final class RoutineSessionState implements CallEnvironment {
 
     @Override
     public void check(Routine routine, int role) {
-        var grants = context.view().grants(BuiltInObjects.CLASS_PROCEDURE, routine.oid(), 0);
-        if (grants != null) {
+        // PostgreSQL checks when the query starts, so another user may fetch its rows.
+        var query = context.env.query();
+        var planned = context.env.planCatalog().routine(routine.oid());
+        var catalog = planned == null ? context.view() : context.env.planCatalog();
+        if (catalog.grants(BuiltInObjects.CLASS_PROCEDURE, routine.oid(), 0) != null) {
+            int user = role == 0 && query != null ? query.checkedRole() : role;
             AccessControl.checkExecute(
-                    context.view(), role == 0 ? context.state.currentRole() : role, routine);
+                    catalog,
+                    user == 0 ? context.state.currentRole() : user,
+                    planned == null ? routine : planned);
         }
     }
 
@@ -88,7 +106,7 @@ final class RoutineSessionState implements CallEnvironment {
         routine.settings().keySet().forEach(name -> before.put(name, context.settings.show(name)));
         routine.settings().forEach((name, value) -> context.settings.set(name, value, true));
         var local = before.keySet().stream().filter(context.settings::isLocal).toList();
-        context.env.forgetCatalog();
+        context.env.renewSearchPath();
         try {
             var result = code.run();
             // As in PostgreSQL, a SET without LOCAL outlasts the function.

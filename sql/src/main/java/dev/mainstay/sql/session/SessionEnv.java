@@ -27,6 +27,16 @@ final class SessionEnv implements Env {
     /// The current statement's catalog; null until it is first needed.
     private @Nullable StatementCatalog view;
 
+    /// The catalogs of the query that is computing a row; null within the functions that it calls.
+    private @Nullable QueryCatalog query;
+
+    /// Counts what may change the session's state: messages, statements, rollbacks, and calls of
+    /// functions that have their own role or settings.
+    private int events;
+
+    /// Counts SET commands and calls of `set_config`.
+    private int assignments;
+
     private long statementMicros;
     private boolean isQuiet;
 
@@ -39,6 +49,7 @@ final class SessionEnv implements Env {
     }
 
     void begin(Transaction present) {
+        events++;
         transaction = present;
         view = null;
         context.asOf.beginStatement();
@@ -52,26 +63,93 @@ final class SessionEnv implements Env {
 
     /// Runs `work` under a catalog, and under the value of `ha.as_of` that belongs to the catalog.
     <T extends @Nullable Object> T call(StatementCatalog catalog, String point, Supplier<T> work) {
+        return call(null, catalog, point, work);
+    }
+
+    /// Runs `work` for an open query.
+    <T extends @Nullable Object> T call(QueryCatalog catalogs, String point, Supplier<T> work) {
+        return call(catalogs, catalogs.current(), point, work);
+    }
+
+    private <T extends @Nullable Object> T call(
+            @Nullable QueryCatalog inner, StatementCatalog catalog, String point, Supplier<T> work) {
+        var outerQuery = query;
         var outerView = view;
         var outerPoint = context.asOf.point;
+        query = inner;
         view = catalog;
         context.asOf.point = point;
         try {
             return work.get();
         } finally {
+            query = outerQuery;
             view = outerView;
             context.asOf.point = outerPoint;
         }
     }
 
+    @Nullable QueryCatalog query() {
+        return query;
+    }
+
+    int events() {
+        return events;
+    }
+
+    void noteAssignment() {
+        events++;
+        assignments++;
+    }
+
+    @Override
+    public int stateVersion() {
+        return query == null ? assignments : assignments + query.resumptions();
+    }
+
+    @Override
+    public CatalogView planCatalog() {
+        // A write may have adopted a newer catalog.
+        return query != null && query.isRedefined() && query.current().equals(view)
+                ? query.planned()
+                : catalog();
+    }
+
+    @Override
+    public void runWithPlanCatalog(Runnable work) {
+        var planned = planCatalog();
+        if (planned.epoch() == catalog().epoch()) {
+            work.run();
+            return;
+        }
+        var outer = view;
+        overrideCatalog(planned);
+        try {
+            work.run();
+        } finally {
+            view = outer;
+        }
+    }
+
     /// Sets `statement_timestamp()` when a client's message arrives.
     void beginMessage(long nowMicros) {
+        events++;
         statementMicros = nowMicros;
     }
 
     /// Drops the cached catalog, because the catalog or the search path has changed.
     void forgetCatalog() {
+        events++;
         view = null;
+    }
+
+    /// Keeps the catalog's definitions, and resolves its search path for the role and the settings
+    /// of the moment. A function thus stays with the catalog of an open query that has called it.
+    void renewSearchPath() {
+        var known = view;
+        forgetCatalog();
+        if (known != null && known.definitions() instanceof CatalogSnapshot snapshot) {
+            overrideCatalog(path.apply(snapshot));
+        }
     }
 
     @Override
@@ -181,6 +259,7 @@ final class SessionEnv implements Env {
 
     @Override
     public String set(String name, @Nullable String value, boolean isLocal) {
+        noteAssignment();
         context.settings.set(name, value, isLocal);
         return String.valueOf(context.settings.show(name));
     }

@@ -175,7 +175,11 @@ final class SessionRoutineHost implements RoutineHost {
             @Override
             public void rollback() {
                 context.portals.rollbackTo(context.block.rollbackTo(name));
-                context.env.forgetCatalog();
+                if (context.isViewFixed()) {
+context.env.renewSearchPath();
+} else {
+context.env.forgetCatalog();
+}
                 release();
             }
         };

@@ -154,6 +154,10 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
     }
 
+    int roleOverride() {
+        return roleOverride;
+    }
+
     /// Overrides the current role, or ends the override with 0. Returns the previous override.
     int overrideRole(int role) {
         int before = roleOverride;

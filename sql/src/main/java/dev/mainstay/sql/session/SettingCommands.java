@@ -78,6 +78,7 @@ final class SettingCommands {
         }
         var name = String.valueOf(statement.name());
         boolean isLocal = statement.isLocal();
+        context.env.noteAssignment();
         switch (statement.kind()) {
             case VALUE -> context.settings.set(name, texts(name, statement.args()), isLocal);
             case DEFAULT, RESET -> context.settings.set(name, (String) null, isLocal);

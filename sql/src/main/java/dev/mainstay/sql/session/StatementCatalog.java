@@ -27,6 +27,11 @@ final class StatementCatalog {
         role = context.state.currentRole();
     }
 
+    /// Returns the catalog with whatever search path it has.
+    CatalogView definitions() {
+        return catalog;
+    }
+
     CatalogView get() {
         if (changes != context.settings.changes()) {
             followSettings();

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DefElem;
@@ -116,10 +117,23 @@ final class StatementDispatcher {
                             isStale ? context.compiler.refresh(compiled) : compiled,
                             portal.arguments);
             portal.start(running);
-        } else if (writes(portal.compiled)) {
+            return running;
+        }
+        if (writes(portal.compiled)) {
             context.cancellation.noteWriting();
         }
+        portal.followTypes(() -> newerCatalog(portal));
         return running;
+    }
+
+    /// Returns the newest catalog if it matters to a portal: after DDL of the own transaction, or
+    /// after the end of the portal's transaction.
+    private @Nullable CatalogView newerCatalog(Portal portal) {
+        var transaction = context.block.begun();
+        if (transaction != null && context.catalog.lastChange(transaction) != 0) {
+            return context.catalog.latest(transaction, context.node.transactions());
+        }
+        return portal.isHeld() ? context.node.currentCatalog(context.databaseOid) : null;
     }
 
     private static RunningStatement placed(
@@ -138,7 +152,7 @@ final class StatementDispatcher {
         if (!plan.isReadOnly()) {
             context.block.checkWritable(CommandTag.of(statement));
         }
-        var rows = OpenQuery.start(context, plan, arguments);
+        var rows = OpenQuery.start(context, compiled, arguments);
         if (plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven()) {
             return changeOneRow(compiled, statement, arguments, rows);
         }

@@ -46,7 +46,7 @@ final class ArrayAndRowEvaluators {
                     }
                     return isNested ? nest(elementType, values) : PgArray.of(elementType, values);
                 };
-        return LazyConstant.areConstant(elements) ? new LazyConstant(built) : built;
+        return LazyConstant.areConstant(elements) ? new LazyConstant(built, compiler) : built;
     }
 
     /// Builds an array from arrays of equal dimensions. If all are NULL or empty the result is

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.function.RoutineCalls;
+import java.util.Arrays;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -39,7 +41,7 @@ final class CallEvaluators {
         var arguments = compiler.compile(call.arguments());
         var types = types(call.arguments(), compiler);
         if (call.isVariadic() && procedure.variadic() == Oids.ANY) {
-            return general(procedure, compiler.call(types, call.type(), true), arguments);
+            return general(procedure, compiler.call(types, call.type(), true), arguments, compiler);
         }
         var site = Evaluators.withCollation(compiler.call(types, call.type()), call.arguments());
         return call(procedure, site, arguments, compiler);
@@ -89,12 +91,17 @@ final class CallEvaluators {
                 return fast;
             }
         }
-        var compiled = general(procedure, call, arguments);
-        return isConstant(procedure, arguments, compiler) ? new LazyConstant(compiled) : compiled;
+        var compiled = general(procedure, call, arguments, compiler);
+        if (procedure.volatility() == Volatility.IMMUTABLE
+                && procedure.source().equals(RoutineCalls.SOURCE)
+                && Arrays.stream(arguments).allMatch(FoldedCall::isFolded)) {
+            return new FoldedCall(compiled, compiler.execution.env());
+        }
+        return isConstant(procedure, arguments, compiler) ? new LazyConstant(compiled, compiler) : compiled;
     }
 
-    /// Returns whether the result is the same for the whole statement. That of `current_setting` is
-    /// not.
+    /// Returns whether the result is the same for all rows while the session's state is. That of
+    /// `current_setting` is not, because it also shows the state of the node.
     private static boolean isConstant(
             Procedure procedure, Evaluator[] arguments, ExpressionCompiler compiler) {
         boolean isStable = procedure.volatility() == Volatility.STABLE;
@@ -104,6 +111,18 @@ final class CallEvaluators {
             return false;
         }
         return LazyConstant.areConstant(arguments);
+    }
+
+    private static Evaluator general(
+            Procedure procedure, CallSite call, Evaluator[] arguments, ExpressionCompiler in) {
+        if (procedure.volatility() == Volatility.IMMUTABLE) {
+            return general(procedure, call, arguments);
+        }
+        return TypeDependent.of(
+                call.argumentTypes(),
+                arguments,
+                in.execution,
+                (current, inputs) -> general(procedure, call.withTypes(current), inputs));
     }
 
     private static Evaluator general(Procedure procedure, CallSite call, Evaluator[] arguments) {

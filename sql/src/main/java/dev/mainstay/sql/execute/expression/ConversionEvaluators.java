@@ -1,5 +1,8 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.type.Codec;
+import java.util.List;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.query.Expr;
@@ -28,21 +31,34 @@ final class ConversionEvaluators {
         var argument = compiler.compile(conversion.argument());
         var source = compiler.type(conversion.argument().type());
         var target = compiler.type(conversion.type());
-        var output = source.codec();
-        var input = target.codec();
         int typmod = conversion.typmod();
         var execution = compiler.execution;
-        Evaluator converted =
-                (left, right) -> {
-                    var value = argument.value(left, right);
-                    if (value == null) {
-                        return null;
-                    }
-                    var formats = execution.formats();
-                    return CallEvaluators.checkHeap(
-                            input.parse(output.format(value, formats), typmod, formats));
-                };
+        var converted =
+                TypeDependent.of(
+                        List.of(source, target),
+                        new Evaluator[] {argument},
+                        execution,
+                        (current, input) ->
+                                viaText(
+                                        input[0],
+                                        current.apply(source).codec(),
+                                        current.apply(target).codec(),
+                                        typmod,
+                                        execution));
         return onceIfConstant(converted, argument, compiler);
+    }
+
+    private static Evaluator viaText(
+            Evaluator argument, Codec output, Codec input, int typmod, Execution execution) {
+        return (left, right) -> {
+            var value = argument.value(left, right);
+            if (value == null) {
+                return null;
+            }
+            var formats = execution.formats();
+            return CallEvaluators.checkHeap(
+                    input.parse(output.format(value, formats), typmod, formats));
+        };
     }
 
     private static Evaluator array(Expr.CoerceArray conversion, ExpressionCompiler compiler) {
@@ -71,7 +87,7 @@ final class ConversionEvaluators {
         // Between two evaluations in a routine, the time zone of a cast may change.
         boolean isFixed =
                 LazyConstant.areConstant(argument) && !compiler.execution.areArgumentsVariable();
-        return isFixed ? new LazyConstant(converted) : converted;
+        return isFixed ? new LazyConstant(converted, compiler) : converted;
     }
 
     private static Evaluator nextValue(Expr.NextValue next, ExpressionCompiler compiler) {

@@ -28,7 +28,7 @@ final class DomainCheck implements Evaluator {
         this.argument = argument;
         this.domain = domain;
         this.execution = compiler.execution;
-        add(domain, compiler);
+        execution.env().runWithPlanCatalog(() -> add(domain, compiler));
     }
 
     static Evaluator compile(Expr.CoerceToDomain conversion, ExpressionCompiler compiler) {

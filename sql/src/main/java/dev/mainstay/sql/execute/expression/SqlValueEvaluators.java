@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles the functions that are called without parentheses, such as `current_date` and
-/// `current_user`. Their values stay the same for the whole statement.
+/// `current_user`.
 final class SqlValueEvaluators {
 
     private SqlValueEvaluators() {}
@@ -39,7 +39,7 @@ final class SqlValueEvaluators {
                     default -> throw SqlException.unsupported(value.name());
                 };
         // Between two evaluations, a routine may commit, or change its role or its time zone.
-        return execution.areArgumentsVariable() ? evaluator : new LazyConstant(evaluator);
+        return execution.areArgumentsVariable() ? evaluator : new LazyConstant(evaluator, compiler);
     }
 
     private static Evaluator name(Execution execution, String source) {

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the partitions or inheritance children of a table. It prunes partitions whenever it
-/// starts, and opens only those that it reads, so the others cost nothing and are not locked.
+/// Reads the partitions or inheritance children of a table. It opens only the partitions that it
+/// reads, so the others cost nothing and are not locked. As in PostgreSQL, it prunes when it is
+/// opened, or at the start of each run if the values come from other steps.
 final class ChildRows implements Rows {
     private final Plan.Children plan;
     private final Execution execution;
@@ -24,9 +25,14 @@ final class ChildRows implements Rows {
     /// The rows of the current run; null before its first row.
     private @Nullable Rows rows;
 
+    /// The inputs of every run; null if each run chooses.
+    private final int @Nullable [] fixedChoice;
+
     ChildRows(Plan.Children plan, Execution execution) {
         this.plan = plan;
         this.execution = execution;
+        var pruning = plan.pruning();
+        fixedChoice = pruning == null || pruning.needsRows() ? null : prune().toArray();
     }
 
     /// An input that is opened or rewound when its first row is needed.
@@ -79,6 +85,10 @@ final class ChildRows implements Rows {
     }
 
     private IntStream chosen() {
+        return fixedChoice == null ? prune() : IntStream.of(fixedChoice);
+    }
+
+    private IntStream prune() {
         var pruning = plan.pruning();
         if (pruning == null) {
             return IntStream.range(0, plan.inputs().size());

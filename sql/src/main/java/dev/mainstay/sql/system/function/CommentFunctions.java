@@ -36,7 +36,7 @@ final class CommentFunctions {
         int oid = oid(object);
         if (catalogName == null) {
             var own =
-                    call.env().catalog().mentioning(oid).stream()
+                    call.env().planCatalog().mentioning(oid).stream()
                             .filter(Comment.class::isInstance)
                             .map(Comment.class::cast);
             return Stream.concat(own, BuiltInComments.of(oid).stream())
@@ -54,7 +54,7 @@ final class CommentFunctions {
             var found = LargeObjectReader.ofStatement(call.env()).comments(object).iterator();
             return found.hasNext() ? found.next().text() : null;
         }
-        var text = call.env().catalog().comment(catalog, object, column);
+        var text = call.env().planCatalog().comment(catalog, object, column);
         return text == null ? BuiltInComments.of(catalog, object, column) : text;
     }
 }
