@@ -1,5 +1,7 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.query.Expr;
+import java.util.HashMap;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -31,6 +33,11 @@ final class TokenScan implements Rows {
     private final ScanProjection shape;
     private final Evaluator filter;
     private final List<Evaluator[]> operands = new ArrayList<>();
+
+    /// The operands' values when the search began. The filter rechecks against these, also if the
+    /// settings change between two FETCHes.
+    private final @Nullable Object[] sought;
+
     private @Nullable FoundRows found;
 
     /// Rows that were read and are not yet in `counts`.
@@ -47,8 +54,17 @@ final class TokenScan implements Rows {
         this.counts = counts;
         tokens = Objects.requireNonNull(source.layout().keys(plan.index().oid()).tokens());
         shape = new ScanProjection(source, plan.columns(), plan.filter());
-        filter = Evaluators.condition(plan.filter(), execution);
-        plan.keys().forEach(key -> operands.add(Evaluators.compile(key.expressions(), execution)));
+        sought = new @Nullable Object[plan.keys().size()];
+        var known = new HashMap<Expr, Evaluator>();
+        for (var key : plan.keys()) {
+            int position = operands.size();
+            var expressions = key.expressions();
+            operands.add(Evaluators.compile(expressions, execution));
+            if (!expressions.isEmpty() && !(expressions.getFirst() instanceof Expr.Const)) {
+                known.put(expressions.getFirst(), (_, _) -> sought[position]);
+            }
+        }
+        filter = Evaluators.condition(plan.filter(), known, execution);
     }
 
     @Override
@@ -96,6 +112,7 @@ final class TokenScan implements Rows {
                 continue;
             }
             var value = operands.get(i)[0].value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+            sought[i] = value;
             var choices = new ArrayList<TokenQuery>();
             for (var one :
                     search.isAny() && value != null

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import java.util.Map;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.CallSite;
@@ -23,6 +24,12 @@ public final class Evaluators {
     /// Compiles an optional condition; a missing one is true.
     public static Evaluator condition(@Nullable Expr expression, Execution execution) {
         return expression == null ? TRUE : compile(expression, execution);
+    }
+
+    /// Compiles an optional condition, some parts of which have their evaluators already.
+    public static Evaluator condition(
+            @Nullable Expr expression, Map<Expr, Evaluator> known, Execution execution) {
+        return expression == null ? TRUE : new ExpressionCompiler(execution).compile(expression, known);
     }
 
     public static Evaluator[] compile(List<Expr> expressions, Execution execution) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import java.util.Map;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
@@ -32,6 +33,9 @@ final class ExpressionCompiler {
     /// The current row of the subquery being compared, as an `Object[]`.
     private @Nullable PlaceholderEvaluator subqueryRow;
 
+    /// Evaluators to use in place of certain expressions.
+    private Map<Expr, Evaluator> substitutes = Map.of();
+
     ExpressionCompiler(Execution execution) {
         this(execution, List.of());
     }
@@ -53,6 +57,16 @@ final class ExpressionCompiler {
 
     Evaluator compile(Expr expression) {
         Interrupts.check();
+        var substitute = substitutes.isEmpty() ? null : substitutes.get(expression);
+        return substitute == null ? dispatch(expression) : substitute;
+    }
+
+    Evaluator compile(Expr expression, Map<Expr, Evaluator> known) {
+        substitutes = known;
+        return compile(expression);
+    }
+
+    private Evaluator dispatch(Expr expression) {
         return switch (expression) {
             case Expr.Const constant -> new ConstantEvaluator(constant.value());
             case Expr.Slot slot -> slot(slot);

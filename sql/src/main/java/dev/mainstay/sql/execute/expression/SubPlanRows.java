@@ -17,6 +17,7 @@ final class SubPlanRows {
     private @Nullable Rows rows;
     private @Nullable PlanDependencies dependencies;
     private long clock;
+    private int stateVersion;
 
     SubPlanRows(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         this.subPlan = subPlan;
@@ -26,12 +27,15 @@ final class SubPlanRows {
 
     /// Sets the subquery's parameters, and returns whether its last result is stale.
     boolean isStale(@Nullable Object[] left, @Nullable Object[] right) {
+        // Equal arguments give an equal result only under the same role and settings.
+        int lastVersion = stateVersion;
+        stateVersion = execution.env().stateVersion();
         for (int i = 0; i < arguments.length; i++) {
             int parameter = subPlan.parameters().get(i);
             var value = arguments[i].value(left, right);
             // A volatile subquery always gets its parameters set, or a step inside would reuse
             // cached rows, such as a random order.
-            if (subPlan.isVolatile()
+            if (subPlan.isVolatile() || stateVersion != lastVersion
                     || !ValueIdentity.isSame(value, execution.parameter(parameter))) {
                 execution.setParameter(parameter, value);
             }
