@@ -1,7 +1,5 @@
 package dev.mainstay.sql.function;
 
-import java.util.function.UnaryOperator;
-import java.util.ArrayList;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Inet;
@@ -10,6 +8,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Texts;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// The context of a function call, like PostgreSQL's `FunctionCallInfo`: what a polymorphic or
 /// session-dependent function needs besides its arguments. There is one object per expression and
@@ -54,8 +53,7 @@ public record CallSite(
 
     /// Returns this call with other definitions of its argument types.
     public CallSite withTypes(UnaryOperator<PgType> current) {
-        var types = new ArrayList<>(argumentTypes);
-        types.replaceAll(current);
+        var types = argumentTypes.stream().map(current).toList();
         return new CallSite(
                 env, types, resultType, isVariadic, columns, collation, collator, checkedRole);
     }

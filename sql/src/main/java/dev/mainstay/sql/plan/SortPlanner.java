@@ -41,7 +41,10 @@ final class SortPlanner {
 
     /// @param columns expressions to compute below the sort step, if one is needed
     List<PlanDraft> sorted(
-            List<PlanDraft> inputs, List<Expr.SortKey> keys, @Nullable Expr top, List<Expr> columns) {
+            List<PlanDraft> inputs,
+            List<Expr.SortKey> keys,
+            @Nullable Expr top,
+            List<Expr> columns) {
         var significant = orders.significant(keys);
         if (significant.isEmpty()) {
             return inputs;
@@ -83,7 +86,8 @@ final class SortPlanner {
     }
 
     /// @param keys only significant keys
-    private PlanDraft sort(PlanDraft step, List<Expr.SortKey> keys, @Nullable Expr top, List<Expr> columns) {
+    private PlanDraft sort(
+            PlanDraft step, List<Expr.SortKey> keys, @Nullable Expr top, List<Expr> columns) {
         var wanted = orders.of(keys);
         int shared = SortOrders.shared(step.order(), wanted);
         if (shared == keys.size()) {

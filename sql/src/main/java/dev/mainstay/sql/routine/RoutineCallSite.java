@@ -20,7 +20,11 @@ final class RoutineCallSite {
     private @Nullable Frame idle;
 
     RoutineCallSite(
-            Signature signature, RoutineExecutor.Callee callee, RoutineResults shape, RoutineExecutor.Body body, long epoch) {
+            Signature signature,
+            RoutineExecutor.Callee callee,
+            RoutineResults shape,
+            RoutineExecutor.Body body,
+            long epoch) {
         this.signature = signature;
         this.callee = callee;
         this.shape = shape;

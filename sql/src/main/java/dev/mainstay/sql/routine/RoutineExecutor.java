@@ -143,7 +143,11 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         var site = site(trigger);
         if (site == null) {
             var routine = Objects.requireNonNull(catalog().routine(trigger.function()));
-            site = open(trigger, Signature.ofTrigger(routine, table, trigger), new Callee(routine, routine));
+            site =
+                    open(
+                            trigger,
+                            Signature.ofTrigger(routine, table, trigger),
+                            new Callee(routine, routine));
         }
         var arguments =
                 TriggerVariables.values(catalog(), table, trigger, event, before, now, changes);
@@ -219,7 +223,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         var site = site(call);
         if (site == null) {
             var callee = environment.callee(procedure.oid());
-var routine = callee.body();
+            var routine = callee.body();
             if (routine.returnType() == Oids.TRIGGER) {
                 throw CompileErrors.locate(
                         new SqlException(
@@ -248,7 +252,8 @@ var routine = callee.body();
         }
         var site =
                 new RoutineCallSite(
-                        signature, callee,
+                        signature,
+                        callee,
                         signature.results(catalog(), UNUSED),
                         body(signature),
                         catalog().epoch());

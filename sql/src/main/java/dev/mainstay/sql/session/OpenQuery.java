@@ -1,15 +1,15 @@
 package dev.mainstay.sql.session;
 
-import java.util.Objects;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.txn.StatementSnapshot;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A planned statement that has started, with the snapshot that it owns: the view of the store, and
-/// the position in the transaction's own writes. Each row is computed under that
-/// snapshot, whoever asks for the row and whatever has run since. That includes the scans and
-/// subplans that open late, large values, and stable functions.
+/// the position in the transaction's own writes. Each row is computed under that snapshot, whoever
+/// asks for the row and whatever has run since. That includes the scans and subplans that open
+/// late, large values, and stable functions.
 ///
 /// The role, the settings and the definitions of functions are those of the moment: see
 /// [QueryCatalog].

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.txn.RowMoves;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.execute.store.RowBuffer;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.statemachine.tuning.Thresholds;

@@ -87,9 +87,9 @@ final class QueryCatalog {
         }
     }
 
-    /// Returns what a call in the query runs. As in PostgreSQL, a SQL function keeps the body of its
-    /// first call, and PL/pgSQL runs the newest body. SECURITY DEFINER and SET are those of the first
-    /// call, and apply only if the function had one of them when the query started.
+    /// Returns what a call in the query runs. As in PostgreSQL, a SQL function keeps the body of
+    /// its first call, and PL/pgSQL runs the newest body. SECURITY DEFINER and SET are those of the
+    /// first call, and apply only if the function had one of them when the query started.
     ///
     /// @param now the newest definition; null if the function was dropped
     Callee callee(int function, @Nullable Routine now) {

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.routine.RoutineExecutor.Callee;
-import java.util.Objects;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Routine;
@@ -10,7 +8,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.routine.RoutineExecutor.CallEnvironment;
+import dev.mainstay.sql.routine.RoutineExecutor.Callee;
 import java.util.HashMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Switches the session's state for the duration of a function call: its settings, the current

@@ -72,7 +72,10 @@ final class SessionEnv implements Env {
     }
 
     private <T extends @Nullable Object> T call(
-            @Nullable QueryCatalog inner, StatementCatalog catalog, String point, Supplier<T> work) {
+            @Nullable QueryCatalog inner,
+            StatementCatalog catalog,
+            String point,
+            Supplier<T> work) {
         var outerQuery = query;
         var outerView = view;
         var outerPoint = context.asOf.point;

@@ -176,10 +176,10 @@ final class SessionRoutineHost implements RoutineHost {
             public void rollback() {
                 context.portals.rollbackTo(context.block.rollbackTo(name));
                 if (context.isViewFixed()) {
-context.env.renewSearchPath();
-} else {
-context.env.forgetCatalog();
-}
+                    context.env.renewSearchPath();
+                } else {
+                    context.env.forgetCatalog();
+                }
                 release();
             }
         };

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DefElem;
@@ -10,6 +9,7 @@ import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.query.Expr;
-import java.util.HashMap;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -12,10 +10,12 @@ import dev.mainstay.sql.index.TokenQuery;
 import dev.mainstay.sql.plan.IndexBoundValues;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.type.PgArray;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.function.RoutineCalls;
-import java.util.Arrays;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -13,6 +11,7 @@ import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.function.RoutineCalls;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.query.Expr;
@@ -21,6 +20,7 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,9 @@ final class CallEvaluators {
                 && Arrays.stream(arguments).allMatch(FoldedCall::isFolded)) {
             return new FoldedCall(compiled, compiler.execution.env());
         }
-        return isConstant(procedure, arguments, compiler) ? new LazyConstant(compiled, compiler) : compiled;
+        return isConstant(procedure, arguments, compiler)
+                ? new LazyConstant(compiled, compiler)
+                : compiled;
     }
 
     /// Returns whether the result is the same for all rows while the session's state is. That of

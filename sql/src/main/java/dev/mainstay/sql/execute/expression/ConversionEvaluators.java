@@ -1,13 +1,13 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.type.Codec;
-import java.util.List;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles conversions that are not function calls (through text, of array elements, to a domain),

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;

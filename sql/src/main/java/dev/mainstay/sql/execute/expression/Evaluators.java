@@ -1,12 +1,12 @@
 package dev.mainstay.sql.execute.expression;
 
-import java.util.Map;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles planned expressions into [Evaluator]s, like PostgreSQL's `ExecInitExpr`. Columns must
@@ -29,7 +29,9 @@ public final class Evaluators {
     /// Compiles an optional condition, some parts of which have their evaluators already.
     public static Evaluator condition(
             @Nullable Expr expression, Map<Expr, Evaluator> known, Execution execution) {
-        return expression == null ? TRUE : new ExpressionCompiler(execution).compile(expression, known);
+        return expression == null
+                ? TRUE
+                : new ExpressionCompiler(execution).compile(expression, known);
     }
 
     public static Evaluator[] compile(List<Expr> expressions, Execution execution) {

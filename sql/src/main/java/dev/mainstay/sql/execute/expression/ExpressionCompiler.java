@@ -1,6 +1,5 @@
 package dev.mainstay.sql.execute.expression;
 
-import java.util.Map;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
@@ -12,6 +11,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles one expression: dispatches on the kind of each node, and tracks the placeholders of

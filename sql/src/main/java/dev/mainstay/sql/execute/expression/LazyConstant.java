@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.function.Env;
 import org.jspecify.annotations.Nullable;
 
 /// A constant expression that is evaluated on first use, and not before, because it may fail in a

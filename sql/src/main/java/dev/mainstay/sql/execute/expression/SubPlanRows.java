@@ -35,7 +35,8 @@ final class SubPlanRows {
             var value = arguments[i].value(left, right);
             // A volatile subquery always gets its parameters set, or a step inside would reuse
             // cached rows, such as a random order.
-            if (subPlan.isVolatile() || stateVersion != lastVersion
+            if (subPlan.isVolatile()
+                    || stateVersion != lastVersion
                     || !ValueIdentity.isSame(value, execution.parameter(parameter))) {
                 execution.setParameter(parameter, value);
             }

@@ -1,8 +1,8 @@
 /// Compiles expressions to closures, so that nothing is looked up or decided again for each row.
 /// Start at [Evaluators]; [ExpressionCompiler] dispatches on the kind of node.
 ///
-/// - Leaves: [ColumnEvaluator], [ConstantEvaluator], [LazyConstant], [FoldedCall], [TypeDependent], [CurrentTypes], [PlaceholderEvaluator],
-///   [SqlValueEvaluators].
+/// - Leaves: [ColumnEvaluator], [ConstantEvaluator], [LazyConstant], [FoldedCall], [TypeDependent],
+///   [CurrentTypes], [PlaceholderEvaluator], [SqlValueEvaluators].
 /// - Calls: [CallEvaluators], [SetEvaluator], [FastOperators], [ComparisonEvaluators],
 ///   [IntegerArithmetic].
 /// - Logic: [BooleanEvaluators], [ConditionalEvaluators].

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.plan.tree;
 
-import dev.mainstay.sql.query.ExprTree;
-import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.partition.PartitionMap;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 
 /// Chooses the inputs of a [Plan.Children] at run time, from the values of parameters and stable
 /// functions.
