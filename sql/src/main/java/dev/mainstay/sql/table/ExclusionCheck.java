@@ -204,16 +204,22 @@ final class ExclusionCheck implements IndexWriter {
     /// and returns null. Waits for the open writer of a conflicting row, which may remove the
     /// conflict.
     private @Nullable Conflict findOrLock(byte @Nullable [] own, @Nullable Object[] values) {
-        while (true) {
+        for (boolean isRetry = false; ; isRetry = true) {
             var unlock = lock(values, LockWait.BLOCK);
             var conflict = find(own, values);
             if (conflict == null) {
                 return null;
             }
+            var locks = transaction.writerLocks();
+            var row = locks.positionOf(conflict.key);
             // That writer may need the same locks.
             unlock.run();
-            transaction.writerLocks().awaitOwnerOfKey(conflict.key, RowLockMode.EXISTENCE);
-            conflict = conflict(conflict.key, values);
+            if (isRetry) {
+                conflict = locks.awaitFollowing(row, key -> conflict(key, values));
+            } else {
+                locks.awaitOwnerOfKey(conflict.key, RowLockMode.EXISTENCE);
+                conflict = conflict(conflict.key, values);
+            }
             if (conflict != null) {
                 return conflict;
             }

@@ -278,8 +278,20 @@ final class ParentCheck {
                 transaction.readSet().expectPresent(entry);
                 return !isIndexNewer || isVisible(parent, index, entry, owner);
             }
-            row = owner;
+            row = row == null ? owner : follow(row, owner);
         }
+    }
+
+    /// Locks a parent that is no longer under the locked key `former`, and returns its key.
+    private byte[] follow(byte[] former, byte[] current) {
+        var transaction = execution.transaction();
+        var locks = transaction.writerLocks();
+        var parent = locks.positionOf(current);
+        if (transaction.getNewest(former) == null) {
+            // The parent's next writer may need the old key again.
+            transaction.releaseLock(former);
+        }
+        return locks.lockFollowing(parent, RowLockMode.KEY_SHARE);
     }
 
     /// Returns whether an index was built after a fixed snapshot, which then lacks its entries.

@@ -17,6 +17,7 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Collator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -276,11 +277,13 @@ final class ReferentialActions {
         try (var gone = new SpillMap(transaction.collectionLimit(), TempFile::ofNode);
                 var candidates = EventQueue.newStore(transaction);
                 var found = EventQueue.newStore(transaction)) {
+            boolean isRescan = false;
             do {
                 candidates.clear();
                 found.clear();
                 addCandidates(layout, index, from, test, gone, atMost, candidates);
-                lockAll(layout, candidates, test, strength, found, gone);
+                lockAll(layout, candidates, test, strength, found, isRescan ? gone : null);
+                isRescan = true;
             } while (found.size() < candidates.size());
             var children = found.read();
             for (var child = children.next(); child != null; child = children.next()) {
@@ -291,17 +294,21 @@ final class ReferentialActions {
         }
     }
 
-    /// Locks the candidates, and adds each to `found` if it is still a child, and else to `gone`.
+    /// Locks the candidates, and adds each to `found` if it is still a child, and else to `gone`. A
+    /// candidate that is in neither causes another scan.
+    ///
+    /// @param gone null in the first scan. Later scans follow rows that get another primary key
     private void lockAll(
             TableLayout layout,
             RowStore candidates,
             Predicate<@Nullable Object[]> test,
             RowLockMode strength,
             RowStore found,
-            SpillMap gone) {
+            @Nullable SpillMap gone) {
         var transaction = execution.transaction();
+        var locks = transaction.writerLocks();
         var reader = candidates.read();
-        if (candidates.size() > 1 && transaction.writerLocks().isRemote()) {
+        if (gone == null && candidates.size() > 1 && locks.isRemote()) {
             for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
                 execution.checkCancelled();
                 transaction.lockPipelined(
@@ -313,10 +320,19 @@ final class ReferentialActions {
         for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
             execution.checkCancelled();
             var key = (byte[]) Objects.requireNonNull(candidate[0]);
-            transaction.lock(key, strength, LockWait.BLOCK);
+            if (gone == null) {
+                transaction.lock(key, strength, LockWait.BLOCK);
+            } else if (!Arrays.equals(key, locks.lockFollowing(locks.positionOf(key), strength))) {
+                continue;
+            }
             var now = transaction.getNewest(key);
             if (now == null || !test.test(decode(layout, key, now.value(), now.offset()))) {
-                gone.put(key, 0, null);
+                if (gone != null) {
+                    gone.put(key, 0, null);
+                } else if (now == null) {
+                    // The child's next writer may need the old key again.
+                    transaction.releaseLock(key);
+                }
                 continue;
             }
             if (strength != RowLockMode.KEY_SHARE) {

@@ -14,7 +14,9 @@ import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.RowMoves;
 import dev.mainstay.sql.txn.StoredRow;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +152,7 @@ final class RowLock implements AutoCloseable {
     ///
     /// @param seen the revision that was read; 0 for this transaction's own write
     private LockResult follow(long seen, RowLockMode strength) {
+        var wait = waitPolicy == LockWaitPolicy.BLOCK ? LockWait.BLOCK : LockWait.NEVER;
         long since = seen;
         boolean mayKeepVersion = strength == RowLockMode.KEY_SHARE;
         while (true) {
@@ -157,8 +160,8 @@ final class RowLock implements AutoCloseable {
             // FOR KEY SHARE waits only for FOR UPDATE, whose holder's changes all count.
             mayKeepVersion =
                     mayKeepVersion && !isWritten && transaction.lock(key, strength, LockWait.NEVER);
-            if (!isWritten && !mayKeepVersion && !acquire(strength)) {
-                return LockResult.BUSY;
+            if (!isWritten && !mayKeepVersion && !transaction.lock(key, strength, wait)) {
+                return busy();
             }
             var now = transaction.getNewest(key, newestRows);
             boolean isSame = seen == 0 || (since == seen && now != null && now.revision() == seen);
@@ -183,6 +186,15 @@ final class RowLock implements AutoCloseable {
             move.checkSamePartition();
             key = move.to();
             since = move.revision();
+            if (!transaction.hasJustWritten(key)) {
+                var row = new RowPosition(Key.wrap(key), since);
+                var locked = transaction.writerLocks().lockFollowing(row, strength, wait);
+                if (locked == null) {
+                    return busy();
+                }
+                key = locked.key().bytes();
+                since = locked.revision();
+            }
         }
     }
 
@@ -202,16 +214,10 @@ final class RowLock implements AutoCloseable {
         return read != null && layout.hasSameKeys(decoded(read), decoded(now));
     }
 
-    /// Takes the lock by the wait policy. Returns false if SKIP LOCKED skips the row.
-    private boolean acquire(RowLockMode strength) {
-        if (transaction.lock(
-                key,
-                strength,
-                waitPolicy == LockWaitPolicy.BLOCK ? LockWait.BLOCK : LockWait.NEVER)) {
-            return true;
-        }
+    /// Returns the result for a row that is not free under SKIP LOCKED, or throws under NOWAIT.
+    private LockResult busy() {
         if (waitPolicy == LockWaitPolicy.SKIP_LOCKED) {
-            return false;
+            return LockResult.BUSY;
         }
         throw new SqlException(
                 SqlState.LOCK_NOT_AVAILABLE,

@@ -74,20 +74,52 @@ final class UniqueKeys {
             // With a fixed snapshot the lock fails for a changed row, which may have left the key.
             if (lock == null || transaction.isolation() != Isolation.READ_COMMITTED) {
                 transaction.writerLocks().awaitOwnerOfKey(owner, RowLockMode.EXISTENCE);
-                if (lock != null && !Arrays.equals(owner, rowWithKey(key))) {
+                if (lock != null && !hasKey(owner, key)) {
                     continue;
                 }
             }
             if (lock != null) {
                 transaction.lock(owner, lock, LockWait.BLOCK);
             }
-            if (Arrays.equals(owner, rowWithKey(key)) && !removeIfStale(key, owner)) {
+            if (hasKey(owner, key) && !removeIfStale(key, owner)) {
                 return owner;
             }
             if (lock != null) {
                 transaction.writerLocks().unlockForWriting(owner, null);
             }
+            var moved = findMoved(key, lock);
+            if (moved != null) {
+                return moved;
+            }
         }
+    }
+
+    /// Waits for the row that has a unique key, however often its primary key changes meanwhile.
+    /// Returns the row's key, or null if [#findOrLock] must look again.
+    private byte @Nullable [] findMoved(byte[] key, @Nullable RowLockMode lock) {
+        var row = rowWithKey(key);
+        if (row == null || keys.index().isPrimary()) {
+            return null;
+        }
+        var locks = transaction.writerLocks();
+        if (lock == null) {
+            var owner =
+                    locks.awaitFollowing(
+                            locks.positionOf(row), now -> hasKey(now, key) ? now : null);
+            return owner == null || removeIfStale(key, owner) ? null : owner;
+        }
+        if (transaction.isolation() == Isolation.READ_COMMITTED) {
+            var owner = locks.lockFollowing(locks.positionOf(row), lock);
+            if (hasKey(owner, key) && !removeIfStale(key, owner)) {
+                return owner;
+            }
+            locks.unlockForWriting(owner, null);
+        }
+        return null;
+    }
+
+    private boolean hasKey(byte[] row, byte[] key) {
+        return Arrays.equals(row, rowWithKey(key));
     }
 
     private byte @Nullable [] rowWithKey(byte[] key) {

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.lock.FollowingRequests;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.time.Duration;
@@ -50,6 +52,7 @@ public final class LeaderLocks {
     private final ReplicatedStore store;
     private final Runnable ownReclaims;
     private final LockTable table;
+    private final FollowingRequests following;
     private final DescriptorRenewals renewals;
 
     /// The ids of other nodes' open transactions that write to the log.
@@ -82,6 +85,7 @@ public final class LeaderLocks {
     /// @param heapLimit the heap bytes of one owner's row locks at which they spill
     LeaderLocks(ReplicatedStore store, Runnable ownReclaims, long heapLimit) {
         table = new LockTable(heapLimit);
+        following = new FollowingRequests(table, row -> RowMoves.locate(store, row));
         this.ownReclaims = ownReclaims;
         this.store = store;
         renewals = new DescriptorRenewals(store);
@@ -278,6 +282,13 @@ public final class LeaderLocks {
             return acquire(request, isWaiting, timeoutNanos);
         }
 
+        @Override
+        public @Nullable RowPosition takeFollowing(
+                RowPosition row, int mode, boolean isWaiting, long timeoutNanos) {
+            return following.acquire(
+                    owner, row, mode, request -> take(request, isWaiting, timeoutNanos));
+        }
+
         /// Takes a lock without waiting. Returns false if it would have to wait for anything.
         public boolean takeNow(LockRequest request) {
             checkNotLost();
@@ -426,9 +437,13 @@ public final class LeaderLocks {
         @Override
         public void release() {
             showCommits();
-            table.release(owner);
-            endCommit();
-            guarded.forEach(id -> foreign.remove(id.low()));
+            try {
+                following.moveWaitersOf(owner);
+            } finally {
+                table.release(owner);
+                endCommit();
+                guarded.forEach(id -> foreign.remove(id.low()));
+            }
         }
 
         @Override

@@ -6,7 +6,7 @@ import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
-import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -14,9 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -32,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// for a lock.
 final class OwnedLocks {
     private static final byte[] NO_TABLE = {};
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final LocalLockOwners owners;
     private final int session;
@@ -131,6 +128,19 @@ final class OwnedLocks {
                 record(present, List.of(request));
             }
             return isTaken;
+        });
+    }
+
+    /// See [LockOwner#takeFollowing].
+    Optional<RowPosition> takeFollowing(RowPosition row, int mode, LockWait wait) {
+        return atLeader(present -> {
+            checkKept(true);
+            present.setDeadlockTimeout(deadlockMillis.getAsLong());
+            var locked = present.takeFollowing(row, mode, wait == LockWait.BLOCK, timeoutNanos);
+            if (locked != null) {
+                record(present, List.of(new LockRequest(locked.key(), mode)));
+            }
+            return Optional.ofNullable(locked);
         });
     }
 
@@ -319,31 +329,14 @@ final class OwnedLocks {
     /// Repeats `work` until a leader has served it. Fails with 57P03 if no leader does for ten
     /// seconds.
     private <T> T atLeader(Function<LockOwner, T> work) {
-        long began = 0;
+        var retry = new LeaderRetry();
         while (true) {
-            long tried = System.nanoTime();
             try {
                 return work.apply(currentOwner());
             } catch (LostException _) {
-                // A long wait for a lock does not count as time without a leader.
-                long now = System.nanoTime();
-                began = began == 0 || now - tried > PATIENCE_NANOS / 2 ? now : began;
-                pause(now - began);
+                retry.pause(isCancelled);
             }
         }
-    }
-
-    private void pause(long waitedNanos) {
-        if (isCancelled) {
-            throw LockTable.cancelled();
-        }
-        if (waitedNanos > PATIENCE_NANOS) {
-            throw new SqlException(
-                            SqlState.CANNOT_CONNECT_NOW,
-                            "the database system has no leader that can be reached")
-                    .withDetail("This node cannot ask the leader for locks.");
-        }
-        LockSupport.parkNanos(RETRY_NANOS + Math.min(waitedNanos / 16, 10 * RETRY_NANOS));
     }
 
     private LockOwner currentOwner() {

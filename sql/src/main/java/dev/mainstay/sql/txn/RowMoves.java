@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -183,9 +184,25 @@ public final class RowMoves {
         return to == null || to.length == 0 ? null : to;
     }
 
+    /// Returns the newest committed position of a row, or its last one if it has left its table.
+    static RowPosition locate(ReplicatedStore store, RowPosition row) {
+        var position = row;
+        while (true) {
+            var move = findAfter(store, position.key().bytes(), position.revision());
+            if (move == null || move.to == null || destination(move.to).length == 0) {
+                return position;
+            }
+            position = new RowPosition(Key.wrap(move.to), move.revision);
+        }
+    }
+
     private @Nullable Move findAfter(byte[] row, long from) {
+        return privateRanges.contains(row) ? null : findAfter(store, row, from);
+    }
+
+    private static @Nullable Move findAfter(ReplicatedStore store, byte[] row, long from) {
         var now = store.record(row);
-        if (privateRanges.contains(row) || (now != null && ReadSet.revision(now) <= from)) {
+        if (now != null && ReadSet.revision(now) <= from) {
             return null;
         }
         try (var view = store.open()) {

@@ -2,12 +2,15 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +69,32 @@ public final class WriterLocks {
     public boolean lockNewest(byte[] key, LockWait wait) {
         transaction.checkCancelled();
         return locks.take(new LockRequest(Key.wrap(key), RowLockMode.UPDATE.mode()), wait);
+    }
+
+    /// Locks a row under whichever key it has when its turn comes. A statement calls this once a
+    /// row has changed its key during a wait, so that it keeps its turn through further changes.
+    /// Returns where the row is locked, or null with [LockWait#NEVER] if it is not free. The caller
+    /// must still check which row has that key.
+    public @Nullable RowPosition lockFollowing(
+            RowPosition row, RowLockMode strength, LockWait wait) {
+        var key = row.key().bytes();
+        if (hasFixedSnapshot() || isOwn.test(key) || !store.allows(Feature.DEADLOCK_TIMEOUTS)) {
+            return transaction.lock(key, strength, wait) ? row : null;
+        }
+        transaction.checkCancelled();
+        return locks.takeFollowing(row, strength.mode(), wait).orElse(null);
+    }
+
+    /// Follows and locks a row, waiting if necessary, and returns the locked key.
+    public byte[] lockFollowing(RowPosition row, RowLockMode strength) {
+        var locked = lockFollowing(row, strength, LockWait.BLOCK);
+        return Objects.requireNonNull(locked).key().bytes();
+    }
+
+    /// Names the row that has a key now. If no row has the key, the position leads to no other key.
+    public RowPosition positionOf(byte[] row) {
+        var now = transaction.getNewest(row);
+        return new RowPosition(Key.wrap(row), now == null ? Long.MAX_VALUE : now.revision());
     }
 
     /// A lock on a key that is never stored.
@@ -140,6 +169,22 @@ public final class WriterLocks {
             transaction.checkCancelled();
             var request = new LockRequest(Key.wrap(row), strength.mode());
             locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
+        }
+    }
+
+    /// Like [#awaitOwnerOfKey], but follows the row to its new keys. Applies `check` to the row's
+    /// key before the next writer can change that key.
+    public <T extends @Nullable Object> T awaitFollowing(
+            RowPosition row, Function<byte[], T> check) {
+        if (hasFixedSnapshot() || isOwn.test(row.key().bytes())) {
+            awaitOwnerOfKey(row.key().bytes(), RowLockMode.EXISTENCE);
+            return check.apply(row.key().bytes());
+        }
+        var key = Key.wrap(lockFollowing(row, RowLockMode.EXISTENCE));
+        try {
+            return check.apply(key.bytes());
+        } finally {
+            locks.reduce(Map.of(key, locks.modes(key) & ~(1 << RowLockMode.EXISTENCE.mode())));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -84,7 +85,10 @@ final class LinkProtocol {
         RECOVER('y'),
 
         /// Sets an owner's `deadlock_timeout`. Needs `Feature.DEADLOCK_TIMEOUTS`.
-        DEADLOCK_TIMEOUT('m');
+        DEADLOCK_TIMEOUT('m'),
+
+        /// Locks a row under whichever key it has by then. Needs `Feature.FOLLOWING_LOCKS`.
+        TAKE_FOLLOWING('f');
 
         final char letter;
 
@@ -121,6 +125,16 @@ final class LinkProtocol {
     }
 
     private LinkProtocol() {}
+
+    /// Writes a row's position as the last field of a message.
+    static ByteSink write(RowPosition row, ByteSink out) {
+        return out.int64(row.revision()).raw(row.key().bytes());
+    }
+
+    static RowPosition rowPosition(ByteSource in) {
+        long revision = in.int64();
+        return new RowPosition(Key.wrap(in.raw(in.remaining())), revision);
+    }
 
     /// Returns the mode to send with [Op#TAKE], which knows only the row modes 1 to 4.
     static int olderMode(LockRequest request) {

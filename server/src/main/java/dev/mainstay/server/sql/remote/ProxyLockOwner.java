@@ -9,6 +9,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Represents a transaction of another node in this leader's lock table. The real owner is created
@@ -76,12 +77,13 @@ final class ProxyLockOwner {
         }
     }
 
-    boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
+    /// Runs a request for a lock, which may wait.
+    <T extends @Nullable Object> T request(Function<LockOwner, T> taking) {
         use.lock();
         try {
             var current = open();
             current.setDeadlockTimeout(deadlockMillis);
-            return current.take(request, isWaiting, timeoutNanos);
+            return taking.apply(current);
         } finally {
             use.unlock();
         }

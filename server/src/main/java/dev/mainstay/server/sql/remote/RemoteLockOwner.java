@@ -7,8 +7,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,6 +84,22 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     @Override
+    public @Nullable RowPosition takeFollowing(
+            RowPosition row, int mode, boolean isWaiting, long timeoutNanos) {
+        Consumer<ByteSink> fields =
+                out ->
+                        LinkProtocol.write(
+                                row, out.int8(mode).int8(isWaiting ? 1 : 0).int64(timeoutNanos));
+        var request = new LockRequest(row.key(), mode);
+        var answer = answer(new Sent(request, begin(Op.TAKE_FOLLOWING, fields, 0)));
+        if (!answer.flag()) {
+            return null;
+        }
+        visibility.await(answer.int64());
+        return LinkProtocol.rowPosition(answer);
+    }
+
+    @Override
     public List<LockRequest> takeFree(List<LockRequest> requests) {
         var taken = new ArrayList<LockRequest>();
         long newest = 0;
@@ -116,10 +134,14 @@ final class RemoteLockOwner implements LockOwner {
     /// Waits for a lock. Returns a revision that contains the previous holder's writes, or -1 if
     /// the lock was not free.
     private long revision(Sent sent) {
+        var answer = answer(sent);
+        return answer.flag() ? answer.int64() : -1;
+    }
+
+    private ByteSource answer(Sent sent) {
         asked = new LockStatus(session, sent.request, System.currentTimeMillis());
         try {
-            var answer = await(sent.answer).in();
-            return answer.flag() ? answer.int64() : -1;
+            return await(sent.answer).in();
         } finally {
             asked = null;
         }

@@ -160,6 +160,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
             case OPEN,
                     TAKE,
                     TAKE_EXACT,
+                    TAKE_FOLLOWING,
                     GUARD,
                     COMMIT_UNDER,
                     RECLAIM,

@@ -50,6 +50,10 @@ final class RemoteNodeLocks {
             case TAKE, TAKE_EXACT -> {
                 return take(owner, op == Op.TAKE_EXACT, in, later);
             }
+            case TAKE_FOLLOWING -> {
+                later.accept(takeFollowing(owner, in));
+                return RemoteNode.DEFERRED;
+            }
             case GUARD -> {
                 long id = in.int64();
                 var descriptor = in.raw(in.remaining());
@@ -106,8 +110,24 @@ final class RemoteNodeLocks {
         if (owner.takeNow(request)) {
             return taken(true);
         }
-        later.accept(() -> taken(owner.take(request, isWaiting, timeoutNanos)));
+        later.accept(
+                () -> taken(owner.request(real -> real.take(request, isWaiting, timeoutNanos))));
         return RemoteNode.DEFERRED;
+    }
+
+    private Supplier<byte[]> takeFollowing(ProxyLockOwner owner, ByteSource in) {
+        service.commitAwaited().run();
+        int mode = in.int8();
+        boolean isWaiting = in.flag();
+        long timeoutNanos = in.int64();
+        var row = LinkProtocol.rowPosition(in);
+        return () -> {
+            var locked =
+                    owner.request(real -> real.takeFollowing(row, mode, isWaiting, timeoutNanos));
+            return locked == null
+                    ? taken(false)
+                    : LinkProtocol.write(locked, new ByteSink(64).raw(taken(true))).toByteArray();
+        };
     }
 
     /// Encodes the response, with a revision that contains the previous holder's writes.

@@ -115,6 +115,29 @@ class RemoteSessionsTest {
     }
 
     @Test
+    void aFollowingRequest_locksTheRowUnderItsNewestKey() {
+        var inserter = begin(leader);
+        inserter.put(key(1), key(0));
+        leader.commit(inserter);
+        var late = begin(follower);
+        var row = late.writerLocks().positionOf(key(1));
+        for (int i = 1; i < 4; i++) {
+            var mover = begin(leader);
+            mover.delete(key(i));
+            mover.moves().moved(key(i), key(i + 1));
+            mover.put(key(i + 1), key(0));
+            leader.commit(mover);
+        }
+
+        var locked = late.writerLocks().lockFollowing(row, RowLockMode.UPDATE, LockWait.BLOCK);
+
+        assertThat(locked).isEqualTo(late.writerLocks().positionOf(key(4)));
+        var other = begin(follower).writerLocks();
+        assertThat(other.lockFollowing(row, RowLockMode.UPDATE, LockWait.NEVER)).isNull();
+        assertThat(begin(leader).lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+    }
+
+    @Test
     void rowsAreInserted_whileTheirLocksAreOnTheirWay() {
         var inserting = writer(follower);
         for (int i = 0; i < 100; i++) {

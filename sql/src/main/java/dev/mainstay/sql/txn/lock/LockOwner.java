@@ -34,6 +34,11 @@ public interface LockOwner {
     /// @param timeoutNanos 0 for no limit
     boolean take(LockRequest request, boolean isWaiting, long timeoutNanos);
 
+    /// Like [#take], for a row under whichever key it has when the lock is granted: see
+    /// [FollowingRequests]. Returns where the row is locked, or null if it is not free.
+    @Nullable RowPosition takeFollowing(
+            RowPosition row, int mode, boolean isWaiting, long timeoutNanos);
+
     /// Requests a lock without waiting for the reply. Returns false and requests nothing if that
     /// would save no round trip.
     default boolean takePipelined(LockRequest request, long timeoutNanos) {

@@ -4,6 +4,7 @@ import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,8 +27,8 @@ final class LockQueue {
     /// A request that is not granted yet.
     static final class Waiter {
         final Owner owner;
-        final LockRequest request;
-        final LockQueue queue;
+        LockRequest request;
+        LockQueue queue;
         final Condition wakeUp;
         final long sinceMillis = System.currentTimeMillis();
         final long sinceNanos = System.nanoTime();
@@ -51,6 +52,35 @@ final class LockQueue {
             this.queue = queue;
             this.wakeUp = wakeUp;
             awaited = request.isWaitForHolders() ? blockingHolders() : null;
+        }
+
+        boolean isWaiting() {
+            return equals(owner.waiting);
+        }
+
+        /// Moves this request to another key, ahead of the requests that were made later.
+        void moveTo(LockQueue next) {
+            queue.waiters.remove(this);
+            long earlier =
+                    next.waiters.stream()
+                            .takeWhile(other -> other.sinceNanos - sinceNanos <= 0)
+                            .count();
+            next.waiters.add((int) earlier, this);
+            queue = next;
+            request = new LockRequest(next.key, request.mode());
+        }
+
+        LockStatus status() {
+            return new LockStatus(owner.session, request, sinceMillis);
+        }
+
+        /// Returns the sessions that hold the lock, or are ahead of this request in the queue.
+        List<Integer> blockingSessions() {
+            var found = new LinkedHashSet<Integer>();
+            blockingHolders().forEach(holder -> found.add(holder.session));
+            blockingWaiters().forEach(other -> found.add(other.owner.session));
+            found.remove(0);
+            return List.copyOf(found);
         }
 
         /// Returns the other owners that hold a conflicting mode.
@@ -86,7 +116,7 @@ final class LockQueue {
         }
 
         boolean isYielding() {
-            return yieldsTo != null && yieldsTo.equals(yieldsTo.owner.waiting);
+            return yieldsTo != null && yieldsTo.isWaiting() && yieldsTo.queue.equals(queue);
         }
 
         /// Returns how much longer this request lets [#yieldsTo] go first.
@@ -112,6 +142,14 @@ final class LockQueue {
     void add(Owner owner, int modes) {
         holders.merge(owner, modes, (a, b) -> a | b);
         granted |= modes;
+    }
+
+    /// Adds the waiting requests to a list, and the held locks unless they are on a row.
+    void listInto(List<LockStatus> shown) {
+        if (!LockRequest.isRow(key)) {
+            holders.forEach((owner, modes) -> LockStatus.addHeld(shown, owner.session, key, modes));
+        }
+        waiters.forEach(waiter -> shown.add(waiter.status()));
     }
 
     /// Whether no other owner holds any of the modes `conflicts`.

@@ -7,7 +7,6 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,7 +55,7 @@ public final class LockTable {
         /// The size of `held` after the last spill.
         int unspillable;
 
-        private int session;
+        int session;
         @Nullable Waiter waiting;
         private boolean isCancelled;
         private boolean isReleased;
@@ -212,7 +211,7 @@ public final class LockTable {
         waiter.wakeUp.signal();
     }
 
-    private void checkDeadlock(Waiter waiter) {
+    void checkDeadlock(Waiter waiter) {
         for (int i = 0; !waiter.isGranted && !waiter.isVictim; i++) {
             var cycle = DeadlockDetector.find(waiter, this::waitOf);
             if (cycle == null) {
@@ -247,7 +246,7 @@ public final class LockTable {
                 SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
     }
 
-    private void wake(LockQueue queue) {
+    void wake(LockQueue queue) {
         int blocked = 0;
         for (var waiters = queue.waiters.iterator(); waiters.hasNext(); ) {
             var waiter = waiters.next();
@@ -324,8 +323,7 @@ public final class LockTable {
     /// Atomically moves one owner's lock on a key to another owner.
     public void handOver(Owner from, Owner to, Key key) {
         change(() -> {
-            var queue = queues.computeIfAbsent(key, LockQueue::new);
-            spilled.restore(queue);
+            var queue = completeQueue(key);
             var modes = spilled.reduce(from, key, 0) ? queue.holders.remove(from) : null;
             if (modes != null) {
                 from.held.remove(queue);
@@ -334,6 +332,13 @@ public final class LockTable {
             }
             wake(queue);
         });
+    }
+
+    /// Returns the queue of a key with all its holders, including those whose locks have spilled.
+    LockQueue completeQueue(Key key) {
+        var queue = queues.computeIfAbsent(key, LockQueue::new);
+        spilled.restore(queue);
+        return queue;
     }
 
     /// Begins a term in which this node leads: releases the locks of earlier terms, and starts a
@@ -427,27 +432,17 @@ public final class LockTable {
     public @Nullable LockStatus awaited(Owner owner) {
         monitor.lock();
         try {
-            return owner.waiting == null ? null : shown(owner.waiting);
+            return owner.waiting == null ? null : owner.waiting.status();
         } finally {
             monitor.unlock();
         }
-    }
-
-    private static LockStatus shown(Waiter waiter) {
-        return new LockStatus(waiter.owner.session, waiter.request, waiter.sinceMillis);
     }
 
     /// Lists the table and advisory locks of the chosen sessions, and all locks that they wait for.
     public List<LockStatus> list(IntPredicate sessions) {
         return read(() -> {
             var shown = new ArrayList<LockStatus>();
-            for (var queue : queues.values()) {
-                if (!LockRequest.isRow(queue.key)) {
-                    queue.holders.forEach((owner, modes) ->
-                            LockStatus.addHeld(shown, owner.session, queue.key, modes));
-                }
-                queue.waiters.forEach(waiter -> shown.add(shown(waiter)));
-            }
+            queues.values().forEach(queue -> queue.listInto(shown));
             shown.removeIf(lock -> lock.session() == 0 || !sessions.test(lock.session()));
             return shown;
         });
@@ -457,18 +452,12 @@ public final class LockTable {
     /// queue.
     public List<Integer> blockers(int session) {
         return read(() -> {
-            var found = new LinkedHashSet<Integer>();
             var waiter = waitingSessions.get(session);
-            if (waiter != null) {
-                waiter.blockingHolders().forEach(owner -> found.add(owner.session));
-                waiter.blockingWaiters().forEach(other -> found.add(other.owner.session));
-            }
-            found.remove(0);
-            return List.copyOf(found);
+            return waiter == null ? List.of() : waiter.blockingSessions();
         });
     }
 
-    private <T> T read(Supplier<T> work) {
+    <T> T read(Supplier<T> work) {
         monitor.lock();
         try {
             return work.get();
@@ -477,7 +466,7 @@ public final class LockTable {
         }
     }
 
-    private void change(Runnable work) {
+    void change(Runnable work) {
         monitor.lock();
         try {
             work.run();
