@@ -100,6 +100,9 @@ public enum Feature {
     /// A node tells the leader the `deadlock_timeout` of its lock owners.
     DEADLOCK_TIMEOUTS(4, "deadlock_timeout on a follower"),
 
+    /// A node asks the leader to lock a row under whichever primary key it has by then.
+    FOLLOWING_LOCKS(4, "a lock request that follows its row"),
+
     /// An enum value keeps its former labels, by which older builds have stored it.
     FORMER_LABELS(4, "RENAME VALUE of an enum whose domain is stored in an array or a row"),
     ;

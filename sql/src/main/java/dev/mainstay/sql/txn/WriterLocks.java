@@ -78,7 +78,7 @@ public final class WriterLocks {
     public @Nullable RowPosition lockFollowing(
             RowPosition row, RowLockMode strength, LockWait wait) {
         var key = row.key().bytes();
-        if (hasFixedSnapshot() || isOwn.test(key) || !store.allows(Feature.DEADLOCK_TIMEOUTS)) {
+        if (hasFixedSnapshot() || isOwn.test(key) || !store.allows(Feature.FOLLOWING_LOCKS)) {
             return transaction.lock(key, strength, wait) ? row : null;
         }
         transaction.checkCancelled();
