@@ -8,9 +8,9 @@ import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.table.StorageRows;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The new storage that a large COPY fills in place of an empty table's own. Belongs to the
 /// session's thread.
@@ -25,14 +25,14 @@ record LoadedStorage(
         Supplier<Execution> executions)
         implements Engine.NewStorage {
 
-    /// Returns null if the table has rows, or if its storage is new in this transaction anyway.
-    static @Nullable LoadedStorage of(
+    /// Returns false if the table has rows, or if its storage is new in this transaction anyway.
+    static boolean canReplace(Relation table, Transaction transaction) {
+        return !StorageRows.isPrivate(table, transaction) && StorageRows.isEmpty(table, transaction);
+    }
+
+    static LoadedStorage of(
             Relation table, StoredTables tables, DdlContext ddl, Supplier<Execution> executions) {
-        var transaction = ddl.transaction();
-        return StorageRows.isPrivate(table, transaction) || !StorageRows.isEmpty(table, transaction)
-                ? null
-                : new LoadedStorage(
-                        table, StorageSwap.prepare(table, ddl), tables, ddl, executions);
+        return new LoadedStorage(table, StorageSwap.prepare(table, ddl), tables, ddl, executions);
     }
 
     @Override
@@ -58,6 +58,10 @@ record LoadedStorage(
         try (var execution = executions.get()) {
             StorageRows.insertAll(tables, table, original, execution);
         }
+    }
+
+    @Override
+    public void discard() {
         StorageSwap.discard(table, ddl);
     }
 }

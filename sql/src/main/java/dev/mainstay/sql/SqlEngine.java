@@ -357,15 +357,18 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public @Nullable NewStorage newStorage(
+    public boolean allowsNewStorage(
             Relation table,
             List<Integer> columns,
             @Nullable Expression where,
             StatementContext work) {
-        return BulkLoad.callsVolatileRoutine(table, columns, where, work)
-                ? null
-                : LoadedStorage.of(
-                        table, tables, ddl(work), () -> execution(new @Nullable Object[0], work));
+        return LoadedStorage.canReplace(table, work.transaction())
+                && !BulkLoad.callsVolatileRoutine(table, columns, where, work);
+    }
+
+    @Override
+    public NewStorage newStorage(Relation table, StatementContext work) {
+        return LoadedStorage.of(table, tables, ddl(work), () -> execution(new @Nullable Object[0], work));
     }
 
     @Override

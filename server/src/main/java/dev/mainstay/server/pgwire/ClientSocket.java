@@ -78,6 +78,24 @@ final class ClientSocket extends InputStream {
         }
     }
 
+    /// Like [#read(byte[], int, int)], but returns 0 if no byte arrives within `millis`.
+    int read(byte[] into, int from, int length, int millis) throws IOException {
+        reading.lock();
+        try {
+            int timeout = socket.getSoTimeout();
+            socket.setSoTimeout(millis);
+            try {
+                return read(into, from, length);
+            } catch (SocketTimeoutException _) {
+                return 0;
+            } finally {
+                socket.setSoTimeout(timeout);
+            }
+        } finally {
+            reading.unlock();
+        }
+    }
+
     void setTimeout(int millis) throws IOException {
         reading.lock();
         try {

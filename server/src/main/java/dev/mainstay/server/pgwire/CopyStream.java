@@ -56,6 +56,9 @@ final class CopyStream {
     /// Reads CopyData messages as one stream of bytes, until CopyDone or CopyFail.
     private static final class Source implements CopySource {
 
+        /// A message's type and length.
+        private static final int HEADER_BYTES = 5;
+
         private final MessageReader in;
         private final ClientEncoding encoding;
         private final AtomicBoolean isLost;
@@ -83,6 +86,22 @@ final class CopyStream {
                     isInside = false;
                 }
                 return -1;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public boolean await(int millis) {
+            try {
+                while (!isDone && (!isInside || in.isAtEnd())) {
+                    isInside = false;
+                    if (!in.awaitBuffered(HEADER_BYTES, millis)) {
+                        return false;
+                    }
+                    next();
+                }
+                return isDone || in.awaitBuffered(1, millis);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -193,6 +193,22 @@ final class MessageReader {
         return given;
     }
 
+    /// Waits during a COPY until a few bytes are buffered or the stream has ended. Returns false if
+    /// the client is silent for `millis`.
+    boolean awaitBuffered(int bytes, int millis) throws IOException {
+        while (end - next < bytes && stream instanceof ClientSocket socket) {
+            System.arraycopy(buffer, next, buffer, 0, end - next);
+            end -= next;
+            next = 0;
+            int count = socket.read(buffer, end, buffer.length - end, millis);
+            if (count <= 0) {
+                return count < 0;
+            }
+            end += count;
+        }
+        return true;
+    }
+
     /// Reads the body of the message that [#beginStreaming] began as an ordinary message.
     void collect() throws IOException {
         isStreaming = false;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.copy;
 
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /// A source that can read ahead, to find out whether the data is large.
 public final class PrefetchedSource implements CopySource {
@@ -17,7 +18,13 @@ public final class PrefetchedSource implements CopySource {
 
     /// Whether the data has more than this many bytes.
     public boolean isLongerThan(int bytes) {
-        while (!isOver && end <= bytes) {
+        return isLongerThan(bytes, () -> true);
+    }
+
+    /// Like [#isLongerThan(int)], but returns false as soon as `mayRead` does, which is asked before
+    /// each read.
+    public boolean isLongerThan(int bytes, BooleanSupplier mayRead) {
+        while (!isOver && end <= bytes && mayRead.getAsBoolean()) {
             if (end == ahead.length) {
                 ahead = Arrays.copyOf(ahead, ahead.length * 2);
             }
@@ -26,6 +33,11 @@ public final class PrefetchedSource implements CopySource {
             end += Math.max(0, count);
         }
         return end > bytes;
+    }
+
+    /// Whether bytes that were read ahead are left.
+    public boolean hasAhead() {
+        return next < end;
     }
 
     @Override

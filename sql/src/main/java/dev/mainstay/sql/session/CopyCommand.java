@@ -14,7 +14,6 @@ import dev.mainstay.sql.copy.CopyColumn;
 import dev.mainstay.sql.copy.CopyOptions;
 import dev.mainstay.sql.copy.CopyReader;
 import dev.mainstay.sql.copy.CopyWriter;
-import dev.mainstay.sql.copy.PrefetchedSource;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
@@ -23,15 +22,11 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.type.PgType;
-import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Executes COPY FROM STDIN and COPY TO STDOUT.
 final class CopyCommand {
-
-    /// A load of more bytes than this tries [EmptyTableLoad].
-    private static final int MUCH = Thresholds.of(4 << 20, 16);
 
     private final SessionContext context;
 
@@ -179,34 +174,16 @@ final class CopyCommand {
             // Errors in the condition are reported before the client begins to send.
             context.engine().checkCondition(table, statement.whereClause(), context.work());
         }
-        var source =
-                new PrefetchedSource(
-                        progress.counted(
-                                context.client.copyIn(options.isBinary(), columns.size()),
-                                options.isBinary()));
-        var reader =
-                new CopyReader(table.name(), options, described, source, context.env.formats());
-        var where = statement.whereClause();
-        var bulk = new EmptyTableLoad(context);
-        Engine.NewStorage storage;
+        var client = context.client.copyIn(options.isBinary(), columns.size());
+        var load = new EmptyTableLoad(context, table, progress.counted(client, options.isBinary()));
+        var reader = new CopyReader(table.name(), options, described, load.source(), context.env.formats());
         long rows;
         try {
-            storage =
-                    bulk.isPossible(table) && source.isLongerThan(MUCH)
-                            ? bulk.begin(table, numbers, where)
-                            : null;
-            var target = storage == null ? table : storage.table();
-            // A client's COPY is not sorted, because it must name the line of a duplicate key.
-            rows =
-                    storage != null && context.client instanceof SubscriptionClient
-                            ? context.engine().loadSorted(target, numbers, reader, context.work())
-                            : context.engine().load(target, numbers, reader, where, context.work());
+            rows = load.run(numbers, reader, statement.whereClause());
         } catch (SqlException e) {
             throw reader.explain(e);
         }
-        if (storage != null) {
-            bulk.finish(storage);
-        }
+        load.finish();
         return RunningStatement.done("COPY " + rows);
     }
 

@@ -18,7 +18,12 @@ final class CopyProgress implements AutoCloseable {
     }
 
     CopySource counted(CopySource source, boolean isBinary) {
-        return (into, from, length) -> {
+        return new CopySource() {
+@Override
+public boolean await(int millis) { return source.await(millis); }
+
+@Override
+public int read(byte[] into, int from, int length) {
             int read = source.read(into, from, length);
             progress.add(Progress.Counter.BYTES, Math.max(0, read));
             if (!isBinary && progress.count(Progress.Counter.TUPLES_DONE) == 0) {
@@ -29,6 +34,7 @@ final class CopyProgress implements AutoCloseable {
                 }
             }
             return read;
+}
         };
     }
 

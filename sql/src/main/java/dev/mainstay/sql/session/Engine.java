@@ -111,14 +111,16 @@ public interface Engine {
     /// checked.
     long loadSorted(Relation table, List<Integer> columns, Rows rows, StatementContext work);
 
-    /// Prepares a [#load] of an empty table into storage that nobody else sees. Returns null if the
-    /// table has rows, has such storage already, or if the load calls a function that might miss
-    /// the rows loaded so far.
-    @Nullable NewStorage newStorage(
+    /// Returns whether a [#load] may fill a [NewStorage]. It may not if the table has rows, has such
+    /// storage already, or if the load calls a function that might miss the rows loaded so far.
+    boolean allowsNewStorage(
             Relation table,
             List<Integer> columns,
             @Nullable Expression where,
             StatementContext work);
+
+    /// Prepares storage for an empty table, which nobody else sees.
+    NewStorage newStorage(Relation table, StatementContext work);
 
     /// The storage that a COPY fills in place of an empty table's own; see [EmptyTableLoad].
     interface NewStorage {
@@ -131,8 +133,11 @@ public interface Engine {
         /// @param beginStatement takes a new snapshot
         boolean tryInstall(Runnable beginStatement);
 
-        /// Inserts the loaded rows into the table's own storage, and gives this one up.
+        /// Inserts the loaded rows into the table's own storage.
         void insertRows();
+
+        /// Gives this storage up.
+        void discard();
     }
 
     /// Begins to apply a subscription's changes to a locked table. The caller closes the result.

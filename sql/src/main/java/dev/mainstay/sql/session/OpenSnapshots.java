@@ -13,6 +13,9 @@ public final class OpenSnapshots {
 
     static final String REQUEST = "open snapshots";
 
+    /// Like [#REQUEST], but also announces a swap: see [AnnouncedSwaps].
+    static final String SWAP_REQUEST = "open snapshots before a swap";
+
     private static final String DATABASE = "database";
     private static final String IS_FIXED = "is_fixed";
     private static final String AGE_NANOS = "age_nanos";
@@ -29,16 +32,32 @@ public final class OpenSnapshots {
 
     /// Asks all members, and does without those that do not answer within a second.
     public static OpenSnapshots ofCluster(Sessions sessions, Cluster cluster) {
+        return ask(REQUEST, sessions, cluster);
+    }
+
+    /// Like [#ofCluster], and announces a swap to the members.
+    static OpenSnapshots beforeSwap(Sessions sessions, Cluster cluster) {
+        return ask(SWAP_REQUEST, sessions, cluster);
+    }
+
+    private static OpenSnapshots ask(String request, Sessions sessions, Cluster cluster) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (var reply : cluster.askSessions(REQUEST.getBytes(StandardCharsets.UTF_8)).values()) {
+        for (var reply : cluster.askSessions(request.getBytes(StandardCharsets.UTF_8)).values()) {
             rows.addAll(reply.length == 0 ? List.of() : MemberRows.decode(reply));
         }
-        rows.addAll(rows(sessions));
+        rows.addAll(answer(sessions, request));
         return new OpenSnapshots(rows);
     }
 
-    /// Answers [#REQUEST]. Any thread.
-    static List<Map<String, @Nullable Object>> rows(Sessions sessions) {
+    /// Answers [#REQUEST] or [#SWAP_REQUEST]. Any thread.
+    static List<Map<String, @Nullable Object>> answer(Sessions sessions, String request) {
+        if (request.equals(SWAP_REQUEST)) {
+            sessions.swaps.announce();
+        }
+        return rows(sessions);
+    }
+
+    private static List<Map<String, @Nullable Object>> rows(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
             var transaction = session.context().block.begun();

@@ -189,6 +189,7 @@ final class SessionContext {
             // The client learns the row count before the commit checks it, and may never commit.
             proof = ReadProof.FIRST;
         }
+        node.swaps.await(this);
         env.begin(block.beginStatement(proof));
         isProvenSince = isInside || proof == ReadProof.FIRST;
         unproven = proof.isDeferred() ? statement : -1;

@@ -162,7 +162,7 @@ final class SessionViews implements ServerRows {
             case "pg_stat_statements" -> sessions.statements.shortRows();
             case LoadHistory.REQUEST -> sessions.load().rows();
             case ProgressViews.REQUEST -> ProgressViews.tasks(sessions);
-            case OpenSnapshots.REQUEST -> OpenSnapshots.rows(sessions);
+            case OpenSnapshots.REQUEST, OpenSnapshots.SWAP_REQUEST -> OpenSnapshots.answer(sessions, question);
             case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
             default ->
                     SubscriptionSignals.isRequest(question)

@@ -57,6 +57,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     private final LsnTimeline written = new LsnTimeline();
     final SnapshotEviction eviction = new SnapshotEviction();
+    final AnnouncedSwaps swaps = new AnnouncedSwaps();
 
     /// @param node the node's number in the cluster, 0 to 2047
     /// @param limit see [ConnectionSlots]

@@ -1,0 +1,134 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Arrays;
+import java.util.Map;
+
+/// The locks that hide from other sessions that a COPY fills new storage for an empty table.
+/// Belongs to the transaction's thread.
+///
+/// The COPY locks no keys, so it holds the table in SHARE mode, and gives that lock up when
+/// somebody waits for it. A second lock, the table's *load lock*, tells a waiter that PostgreSQL
+/// would not make it wait. The database's *swap lock* delays new fixed snapshots while the COPY
+/// commits its storage.
+public final class LoadLocks {
+
+    /// The commit follows the swap at once, unless the client withholds its Sync.
+    private static final long SWAP_WAIT_MILLIS = 10_000;
+
+    /// The swap lock is the load lock of this oid, which no relation has.
+    private static final int DATABASE = 0;
+
+    private final Transaction transaction;
+    private final OwnedLocks locks;
+
+    public LoadLocks(Transaction transaction) {
+        this.transaction = transaction;
+        locks = transaction.locks;
+    }
+
+    /// Keeps other writers out of a table. Returns false, without waiting, if the table has any.
+    public boolean excludeWriters(int relation) {
+        boolean isTaken =
+                locks.take(ofLoad(relation, RowLockMode.FIRST_SIDE), LockWait.BLOCK)
+                        && locks.take(ofTable(relation, TableLockMode.SHARE), LockWait.NEVER);
+        if (!isTaken) {
+            release(ofLoad(relation, RowLockMode.FIRST_SIDE));
+        }
+        return isTaken;
+    }
+
+    /// Returns whether a session waits because of [#excludeWriters]. The test relies on the rule
+    /// that a request which may not wait overtakes no waiter.
+    public boolean hasWaiter(int relation) {
+        return !isFree(ofTable(relation, TableLockMode.SHARE_ROW_EXCLUSIVE));
+    }
+
+    /// Undoes [#excludeWriters], once the keys that the transaction has inserted are locked.
+    public void admitWriters(int relation) {
+        transaction.awaitPipelinedLocks();
+        release(ofTable(relation, TableLockMode.SHARE));
+        release(ofLoad(relation, RowLockMode.FIRST_SIDE));
+    }
+
+    /// Continues a wait for a table lock that has ended with `error`, if the error is a lock
+    /// timeout and a load may have caused it. Otherwise throws the error.
+    void outwaitLoad(int relation, LockRequest request, SqlException error) {
+        boolean isCompatible =
+                request.mode() == TableLockMode.ROW_EXCLUSIVE
+                        || request.mode() == TableLockMode.SHARE_UPDATE_EXCLUSIVE;
+        if (!isCompatible || error.state() != SqlState.LOCK_NOT_AVAILABLE) {
+            throw error;
+        }
+        while (!isFree(ofLoad(relation, RowLockMode.SECOND_SIDE))) {
+            if (takeInTime(request)) {
+                return;
+            }
+        }
+        if (!locks.take(request, LockWait.NEVER)) {
+            throw error;
+        }
+    }
+
+    /// Makes [#awaitSwaps] wait until this transaction ends or calls [#cancelSwap].
+    public void beginSwap() {
+        locks.take(ofLoad(DATABASE, RowLockMode.FIRST_SIDE), LockWait.BLOCK);
+    }
+
+    public void cancelSwap() {
+        release(ofLoad(DATABASE, RowLockMode.FIRST_SIDE));
+    }
+
+    /// Waits until no transaction of the database is between [#beginSwap] and its end.
+    ///
+    /// @param lockTimeoutMillis the session's timeout, which does not apply to this wait
+    public void awaitSwaps(long lockTimeoutMillis) {
+        var request = ofLoad(DATABASE, RowLockMode.SECOND_SIDE);
+        locks.setTimeout(LockTable.nanos(SWAP_WAIT_MILLIS));
+        try {
+            locks.passThrough(request.key(), () -> takeInTime(request));
+        } finally {
+            locks.setTimeout(LockTable.nanos(lockTimeoutMillis));
+        }
+    }
+
+    /// Waits for a lock. Returns false if the lock timeout ends the wait.
+    private boolean takeInTime(LockRequest request) {
+        try {
+            return locks.take(request, LockWait.BLOCK);
+        } catch (SqlException e) {
+            if (e.state() != SqlState.LOCK_NOT_AVAILABLE) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private boolean isFree(LockRequest request) {
+        boolean isTaken = locks.take(request, LockWait.NEVER);
+        if (isTaken) {
+            release(request);
+        }
+        return isTaken;
+    }
+
+    private void release(LockRequest request) {
+        locks.reduce(Map.of(request.key(), locks.modes(request.key()) & ~request.bit()));
+    }
+
+    private LockRequest ofTable(int relation, int mode) {
+        return LockRequest.ofTable(transaction.databaseOid(), relation, mode);
+    }
+
+    /// The key is never stored: it is that of the descriptor, and a zero.
+    private LockRequest ofLoad(int relation, RowLockMode side) {
+        var descriptor = transaction.descriptorKey(relation);
+        return new LockRequest(
+                Key.wrap(Arrays.copyOf(descriptor, descriptor.length + 1)), side.mode());
+    }
+}
