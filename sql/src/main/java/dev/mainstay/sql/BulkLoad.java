@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -118,7 +119,8 @@ final class BulkLoad implements Rows {
                 work.env().session().progress());
     }
 
-    /// Returns whether a load calls a user's volatile function, which sees the rows loaded so far.
+    /// Returns whether a load calls a user's volatile function, which sees the rows loaded so far,
+    /// or a built-in function that waits, during which the load would not notice other writers.
     static boolean callsVolatileRoutine(
             Relation table,
             List<Integer> columns,
@@ -140,7 +142,9 @@ final class BulkLoad implements Rows {
         Predicate<Expr> isVolatile =
                 part -> {
                     var routine = work.env().catalog().routine(ExprTree.function(part));
-                    return routine != null && routine.volatility() == Volatility.VOLATILE;
+                    var builtIn = BuiltInProcedures.of(ExprTree.function(part));
+                    return (routine != null && routine.volatility() == Volatility.VOLATILE)
+                            || (builtIn != null && builtIn.name().matches("pg_(sleep|advisory).*"));
                 };
         return expressions.stream().anyMatch(one -> ExprTree.contains(one, isVolatile));
     }

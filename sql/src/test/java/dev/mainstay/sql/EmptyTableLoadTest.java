@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
@@ -13,39 +14,74 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A large COPY into an empty table, and what other sessions do while its last rows arrive.
+/// A large COPY into an empty table, and what other sessions do while its client is idle. The
+/// sessions run on the leader, or on a follower with `ha.route = leader`.
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmptyTableLoadTest {
     private static final int ROWS = 700;
+
+    /// The COPY has passed 4 MB by this row.
+    private static final int LATE = 650;
+
     private static final String COPIED = "COPY " + ROWS;
     private static final String COUNT = "select count(*) from t";
 
-    private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final boolean isRouted;
+    private final MemoryReplica replica;
+    private final List<Sessions> nodes = new ArrayList<>();
     private final List<Session> opened = new ArrayList<>();
-    private final Client loader = new Client();
-    private final Client other = new Client();
+    private final Client loader;
+    private final Client other;
+
+    EmptyTableLoadTest(boolean isRouted) {
+        this.isRouted = isRouted;
+        var first = new MemoryReplica();
+        first.setCounting(addNode(first.newDatabase())::serveSequenceRequest);
+        replica = isRouted ? new MemoryReplica(first).standby() : first;
+        if (isRouted) {
+            addNode(replica.newDatabase());
+        }
+        loader = new Client();
+        other = new Client();
+        loader.run("create table t (id int primary key, v text, n serial unique)");
+    }
+
+    private SqlEngine addNode(TransactionManager transactions) {
+        var engine = new SqlEngine(transactions, new OneNodeCluster());
+        nodes.add(new Sessions(transactions, new CatalogStore(), engine, 0, 10));
+        return engine;
+    }
+
+    @AfterEach
+    void close() {
+        opened.forEach(Session::close);
+        nodes.forEach(Sessions::close);
+    }
 
     private final class Client {
         private final TextClient client = new TextClient();
         private final Session session =
-                sessions.open(new Login("postgres", true, "postgres"), client);
+                nodes.getLast().open(new Login("postgres", true, "postgres"), client);
 
         Client() {
             opened.add(session);
+            if (isRouted) {
+                session.settings().setDefault("ha.route", "leader");
+            }
         }
 
         String ask(String sql) {
@@ -56,37 +92,71 @@ class EmptyTableLoadTest {
             assertThat(ask(sql)).as(sql).doesNotContain("! ");
         }
 
-        /// Copies 5 MB, some of it in large values, and runs `meanwhile` at the end of the data.
+        /// Runs a statement until it ends or waits for a lock.
+        CompletableFuture<String> start(String sql) {
+            var answer = CompletableFuture.supplyAsync(() -> ask(sql), Thread::startVirtualThread);
+            while (!answer.isDone() && nodes.getLast().blockers(session.processId()).isEmpty()) {
+                pause();
+            }
+            return answer;
+        }
+
         String copy(int firstId, Runnable meanwhile) {
+            return copy(firstId, LATE, meanwhile);
+        }
+
+        /// Copies 5 MB, some of it in large values. The client stops in the middle of the row after
+        /// `sent` rows, or at the end of the data, while another thread runs `meanwhile`.
+        String copy(int firstId, int sent, Runnable meanwhile) {
             var text = new StringBuilder();
+            int stop = 0;
             for (int i = firstId; i < firstId + ROWS; i++) {
                 text.append(i).append('\t').append("x".repeat(i % 100 == 0 ? 20_000 : 7_000));
                 text.append('\n');
+                stop = i < firstId + sent ? text.length() + 10 : stop;
             }
-            var data = new ByteArrayInputStream(text.toString().getBytes(StandardCharsets.UTF_8));
-            var once = new AtomicReference<>(meanwhile);
-            client.copyData =
-                    (into, from, length) -> {
-                        int count = data.read(into, from, length);
-                        if (count < 0) {
-                            once.getAndSet(() -> {}).run();
-                        }
-                        return count;
-                    };
+            var bytes = text.toString().getBytes(StandardCharsets.UTF_8);
+            client.copyData = new IdleSource(bytes, Math.min(stop, bytes.length), meanwhile);
             return ask("copy t (id, v) from stdin");
         }
     }
 
-    @BeforeEach
-    void createTable() {
-        loader.run("create table t (id int primary key, v text, n serial unique)");
-        other.run("set lock_timeout = 50");
+    private static final class IdleSource implements CopySource {
+        private final ByteArrayInputStream data;
+        private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+        private final CompletableFuture<Void> resumed;
+        private int untilStop;
+
+        IdleSource(byte[] bytes, int stop, Runnable meanwhile) {
+            data = new ByteArrayInputStream(bytes);
+            untilStop = stop;
+            resumed = stopped.thenRunAsync(meanwhile, Thread::startVirtualThread);
+        }
+
+        @Override
+        public boolean await(int millis) {
+            if (untilStop == 0 && !resumed.isDone()) {
+                stopped.complete(null);
+                pause();
+            }
+            return untilStop > 0 || resumed.isDone();
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) {
+            if (untilStop == 0) {
+                stopped.complete(null);
+                resumed.join();
+                return data.read(into, from, length);
+            }
+            int count = data.read(into, from, Math.min(length, untilStop));
+            untilStop -= count;
+            return count;
+        }
     }
 
-    @AfterEach
-    void close() {
-        opened.forEach(Session::close);
-        sessions.close();
+    private static void pause() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
 
     private void assertComplete(int more) {
@@ -96,25 +166,35 @@ class EmptyTableLoadTest {
                 .isEqualTo(ROWS + more + "|" + (ROWS * 7_000 + ROWS / 100 * 13_000));
     }
 
+    private String storage() {
+        return loader.ask("select pg_relation_filenode('t')");
+    }
+
     @Test
     void aCopyThatIsAlone_storesItsRowsAhead_andReadersSeeNoneUntilItsCommit() {
-        assertThat(loader.copy(1, () -> assertThat(other.ask(COUNT)).isEqualTo("0")))
-                .isEqualTo(COPIED);
+        var before = storage();
+
+        assertThat(loader.copy(1, () -> assertThat(other.ask(COUNT)).isEqualTo("0"))).isEqualTo(COPIED);
 
         assertThat(replica.ingests()).isPositive();
         assertThat(replica.intentSets()).isEmpty();
+        assertThat(storage()).isNotEqualTo(before);
         assertComplete(0);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "begin;"})
-    void anotherWriter_neitherWaitsNorLosesItsRow(String begin) {
+    @CsvSource({"'', true", "begin;, true", "'', false"})
+    void anotherWriter_neitherTimesOutNorLosesItsRow(String begin, boolean hasKeys) {
+        if (!hasKeys) {
+            other.run("alter table t drop constraint t_pkey, drop constraint t_n_key");
+        }
+        other.run("set lock_timeout = 1");
         other.run("select pg_create_logical_replication_slot('s', 'test_decoding')");
 
         assertThat(loader.copy(1, () -> other.run(begin + "insert into t values (0)")))
                 .isEqualTo(COPIED);
 
-        other.run("commit");
+        other.run("commit; reset lock_timeout");
         assertComplete(1);
         assertThat(other.ask("select n_tup_ins from pg_stat_user_tables where relname = 't'"))
                 .isEqualTo("701");
@@ -126,11 +206,57 @@ class EmptyTableLoadTest {
                 .isEqualTo("table public.t: INSERT|701");
     }
 
-    @Test
-    void aKeyThatAnotherWriterHasTaken_failsTheCopy() {
-        assertThat(loader.copy(1, () -> other.run("insert into t values (5)"))).contains("23505");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    10  | values (5)                               | ! 23505
+                    650 | values (650)                             | ! 23505
+                    700 | values (5) on conflict do nothing        | INSERT 0 0
+                    650 | (id, n) values (0, 5)                    | ! 23505
+                    """)
+    void anInsertOfALoadedKey_waitsForTheCopy(int sent, String rest, String expected) {
+        var answer = new AtomicReference<CompletableFuture<String>>();
+        Runnable insert =
+                () -> {
+                    other.run("set lock_timeout = 1");
+                    assertThat(other.ask("insert into t " + rest)).contains("55P03");
+                    other.run("reset lock_timeout");
+                    answer.set(other.start("insert into t " + rest));
+                };
 
-        assertThat(other.ask(COUNT)).isEqualTo("1");
+        assertThat(loader.copy(1, sent, insert)).isEqualTo(COPIED);
+
+        assertThat(answer.get().join()).startsWith(expected);
+        assertComplete(0);
+    }
+
+    @Test
+    void anExclusionConstraint_makesAWriterWaitToo() {
+        other.run("alter table t drop constraint t_pkey, drop constraint t_n_key");
+        other.run("alter table t add exclude (id with =)");
+        var answer = new AtomicReference<CompletableFuture<String>>();
+
+        assertThat(loader.copy(1, () -> answer.set(other.start("insert into t values (5)"))))
+                .isEqualTo(COPIED);
+
+        assertThat(answer.get().join()).contains("23P01");
+    }
+
+    @Test
+    void aKeyThatAnotherWriterTakesFirst_failsTheCopy_andFreesTheLoadedKeys() {
+        var answer = new AtomicReference<CompletableFuture<String>>();
+        Runnable insert =
+                () -> {
+                    other.run("insert into t values (690)");
+                    answer.set(other.start("insert into t values (5)"));
+                };
+
+        assertThat(loader.copy(1, insert)).contains("23505");
+
+        assertThat(answer.get().join()).isEqualTo("INSERT 0 1");
+        assertThat(other.ask(COUNT)).isEqualTo("2");
     }
 
     @Test
@@ -147,19 +273,65 @@ class EmptyTableLoadTest {
         assertThat(loader.copy(1, () -> other.run("begin isolation level " + level + "; select 1")))
                 .isEqualTo(COPIED);
 
-        other.run("insert into t values (0)");
+        assertWritesAnotherKey();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"repeatable read", "serializable"})
+    void aWriterThatBeginsWhileTheCopyCommits_doesNotFail(String level) {
+        var before = storage();
+        var begun = new AtomicReference<CompletableFuture<String>>();
+        other.run("set lock_timeout = 1");
+        Runnable begin =
+                () -> begun.set(other.start("begin isolation level " + level + "; select 1"));
+
+        assertThat(loader.copy(1, () -> replica.beforeNextCommit(begin))).isEqualTo(COPIED);
+
+        assertThat(begun.get().join()).isEqualTo("BEGIN\n1");
+        assertThat(storage()).isNotEqualTo(before);
+        assertWritesAnotherKey();
+    }
+
+    private void assertWritesAnotherKey() {
+        assertThat(other.ask("select id from t where id = 0")).isEmpty();
+        other.run("insert into t values (0); update t set v = null where id = 0");
         assertThat(other.ask("select id from t where id < 1")).isEqualTo("0");
         other.run("commit");
         assertComplete(1);
     }
 
-    @Test
-    void ddlThatNeedNotWaitForWriters_neitherWaitsNorIsLost() {
-        assertThat(loader.copy(1, () -> other.run("grant select on t to public")))
-                .isEqualTo(COPIED);
+    @ParameterizedTest
+    @ValueSource(strings = {"grant select on t to public", "analyze t; grant all on t to public"})
+    void ddlThatNeedNotWaitForWriters_neitherTimesOutNorIsLost(String ddl) {
+        other.run("set lock_timeout = 1");
 
-        assertThat(other.ask("select relacl from pg_class where relname = 't'")).contains("=r/");
+        assertThat(loader.copy(1, () -> other.run(ddl))).isEqualTo(COPIED);
+
+        assertThat(other.ask("select relacl from pg_class where relname = 't'")).contains(",=");
         assertComplete(0);
+    }
+
+    @Test
+    void ddlThatWaitsForWriters_timesOut() {
+        other.run("set lock_timeout = 1");
+
+        assertThat(loader.copy(1, () -> assertThat(other.ask("truncate t")).contains("55P03")))
+                .isEqualTo(COPIED);
+    }
+
+    @Test
+    void aCopyThatWaitsInAFunction_admitsWriters() {
+        loader.client.copyData =
+                new ByteArrayInputStream(
+                                ("1\t" + "x".repeat(5 << 20) + "\n")
+                                        .getBytes(StandardCharsets.UTF_8))
+                        ::read;
+        other.run("select pg_advisory_lock(1)");
+        var copy = loader.start("copy t (id, v) from stdin where pg_advisory_xact_lock(id) is not null");
+
+        other.run("insert into t values (0); select pg_advisory_unlock(1)");
+
+        assertThat(copy.join()).isEqualTo("COPY 1");
     }
 
     @Test
@@ -167,6 +339,7 @@ class EmptyTableLoadTest {
         loader.run("create table p (id int primary key); insert into p values (1), (2)");
         loader.run("alter table t add p int default 1 references p");
         loader.run("begin");
+        other.run("set lock_timeout = 50");
 
         assertThat(loader.copy(1, () -> {})).isEqualTo(COPIED);
 

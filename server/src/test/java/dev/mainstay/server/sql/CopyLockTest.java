@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.cli.Await;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.SQLException;
@@ -29,6 +30,30 @@ class CopyLockTest {
             assertThat(answer(other, "CREATE INDEX ON t (a)")).startsWith("55P03 ");
             copy.writeToCopy("1\n".getBytes(UTF_8), 0, 2);
             assertThat(copy.endCopy()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aLargeLoad_whoseClientIsIdle_locksOnlyItsKeys() throws Exception {
+        try (var server = DevServer.open(0);
+                var loader = Clients.connect(server);
+                var other = Clients.connect(server)) {
+            answer(other, "CREATE TABLE t (a serial PRIMARY KEY, b text)");
+            answer(other, "SET lock_timeout = 1");
+            var row = ("x".repeat(10_000) + "\n").getBytes(UTF_8);
+            var copy = loader.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY t (b) FROM STDIN");
+            for (int i = 0; i < 500; i++) {
+                copy.writeToCopy(row, 0, row.length);
+            }
+            copy.flushCopy();
+            Await.until(() -> answer(other, "SELECT tuples_processed FROM pg_stat_progress_copy").equals("500"));
+
+            assertThat(answer(other, "INSERT INTO t VALUES (500)")).startsWith("55P03 ");
+            assertThat(answer(other, "INSERT INTO t VALUES (0) RETURNING a")).isEqualTo("0");
+
+            copy.writeToCopy(row, 0, row.length);
+            assertThat(copy.endCopy()).isEqualTo(501);
+            assertThat(answer(other, "SELECT count(*) FROM t")).isEqualTo("502");
         }
     }
 

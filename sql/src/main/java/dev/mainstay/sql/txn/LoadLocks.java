@@ -34,11 +34,10 @@ public final class LoadLocks {
 
     /// Keeps other writers out of a table. Returns false, without waiting, if the table has any.
     public boolean excludeWriters(int relation) {
-        boolean isTaken =
-                locks.take(ofLoad(relation, RowLockMode.FIRST_SIDE), LockWait.BLOCK)
-                        && locks.take(ofTable(relation, TableLockMode.SHARE), LockWait.NEVER);
+        locks.take(ofLoad(relation, RowLockMode.UPDATE), LockWait.BLOCK);
+        boolean isTaken = locks.take(ofTable(relation, TableLockMode.SHARE), LockWait.NEVER);
         if (!isTaken) {
-            release(ofLoad(relation, RowLockMode.FIRST_SIDE));
+            release(ofLoad(relation, RowLockMode.UPDATE));
         }
         return isTaken;
     }
@@ -53,19 +52,30 @@ public final class LoadLocks {
     public void admitWriters(int relation) {
         transaction.awaitPipelinedLocks();
         release(ofTable(relation, TableLockMode.SHARE));
-        release(ofLoad(relation, RowLockMode.FIRST_SIDE));
+        release(ofLoad(relation, RowLockMode.UPDATE));
     }
 
-    /// Continues a wait for a table lock that has ended with `error`, if the error is a lock
-    /// timeout and a load may have caused it. Otherwise throws the error.
-    void outwaitLoad(int relation, LockRequest request, SqlException error) {
+    /// Takes a table lock. If the lock is one that a COPY allows in PostgreSQL, `lock_timeout` does
+    /// not end the wait as long as a load excludes writers.
+    ///
+    /// @return false only with [LockWait#NEVER]
+    boolean lockTable(int relation, LockRequest request, LockWait wait) {
+        try {
+            return locks.take(request, wait);
+        } catch (SqlException e) {
+            outwaitLoad(relation, request, e);
+            return true;
+        }
+    }
+
+    private void outwaitLoad(int relation, LockRequest request, SqlException error) {
         boolean isCompatible =
                 request.mode() == TableLockMode.ROW_EXCLUSIVE
                         || request.mode() == TableLockMode.SHARE_UPDATE_EXCLUSIVE;
         if (!isCompatible || error.state() != SqlState.LOCK_NOT_AVAILABLE) {
             throw error;
         }
-        while (!isFree(ofLoad(relation, RowLockMode.SECOND_SIDE))) {
+        while (!isFree(ofLoad(relation, RowLockMode.SHARE))) {
             if (takeInTime(request)) {
                 return;
             }
@@ -77,18 +87,18 @@ public final class LoadLocks {
 
     /// Makes [#awaitSwaps] wait until this transaction ends or calls [#cancelSwap].
     public void beginSwap() {
-        locks.take(ofLoad(DATABASE, RowLockMode.FIRST_SIDE), LockWait.BLOCK);
+        locks.take(ofLoad(DATABASE, RowLockMode.SHARE), LockWait.BLOCK);
     }
 
     public void cancelSwap() {
-        release(ofLoad(DATABASE, RowLockMode.FIRST_SIDE));
+        release(ofLoad(DATABASE, RowLockMode.SHARE));
     }
 
     /// Waits until no transaction of the database is between [#beginSwap] and its end.
     ///
     /// @param lockTimeoutMillis the session's timeout, which does not apply to this wait
     public void awaitSwaps(long lockTimeoutMillis) {
-        var request = ofLoad(DATABASE, RowLockMode.SECOND_SIDE);
+        var request = ofLoad(DATABASE, RowLockMode.UPDATE);
         locks.setTimeout(LockTable.nanos(SWAP_WAIT_MILLIS));
         try {
             locks.passThrough(request.key(), () -> takeInTime(request));
@@ -126,9 +136,9 @@ public final class LoadLocks {
     }
 
     /// The key is never stored: it is that of the descriptor, and a zero.
-    private LockRequest ofLoad(int relation, RowLockMode side) {
+    private LockRequest ofLoad(int relation, RowLockMode strength) {
         var descriptor = transaction.descriptorKey(relation);
         return new LockRequest(
-                Key.wrap(Arrays.copyOf(descriptor, descriptor.length + 1)), side.mode());
+                Key.wrap(Arrays.copyOf(descriptor, descriptor.length + 1)), strength.mode());
     }
 }

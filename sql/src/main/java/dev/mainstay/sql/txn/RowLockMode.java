@@ -13,8 +13,8 @@ public enum RowLockMode {
     REMOVAL(5),
     /// NO_KEY_UPDATE, held by a transaction that updates the row.
     REWRITE(6),
-    /// Conflicts only with SECOND_SIDE. Both are for the keys of exclusion constraints and of
-    /// [LoadLocks], which are no rows.
+    /// Conflicts only with SECOND_SIDE. Both are for the keys of exclusion constraints, which are
+    /// no rows.
     FIRST_SIDE(7),
     SECOND_SIDE(8);
 

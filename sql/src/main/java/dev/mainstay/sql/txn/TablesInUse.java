@@ -113,7 +113,7 @@ public final class TablesInUse {
             return true;
         }
         transaction.checkCancelled();
-        if (!locks.take(request, wait)) {
+        if (!new LoadLocks(transaction).lockTable(relation, request, wait)) {
             return false;
         }
         isLockNewer = true;
