@@ -48,7 +48,7 @@
                 <id>tiny</id>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest</test>
+                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest,EmptyTableLoadTest</test>
                   <forkCount>2</forkCount>
                   <reportNameSuffix>tiny</reportNameSuffix>
                   <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>

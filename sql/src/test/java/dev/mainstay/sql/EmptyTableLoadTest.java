@@ -10,6 +10,7 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,34 +22,35 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A large COPY into an empty table, and what other sessions do while its client is idle. The
-/// sessions run on the leader, or on a follower with `ha.route = leader`.
-@ParameterizedClass
-@ValueSource(booleans = {false, true})
+/// sessions run on the leader, and with tiny thresholds on a follower with `ha.route = leader`.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmptyTableLoadTest {
-    private static final int ROWS = 700;
+    private static final int ROWS = 70;
 
-    /// The COPY has passed 4 MB by this row.
-    private static final int LATE = 650;
+    /// The COPY has passed the size of the bulk path by this row.
+    private static final int LATE = 65;
+
+    /// The bytes of a row. Every tenth row has a large value instead.
+    private static final int WIDTH = Thresholds.of(7_000, 10);
+
+    private static final int LARGE = Thresholds.of(700_000, 300);
 
     private static final String COPIED = "COPY " + ROWS;
     private static final String COUNT = "select count(*) from t";
 
-    private final boolean isRouted;
+    private final boolean isRouted = Thresholds.areTiny();
     private final MemoryReplica replica;
     private final List<Sessions> nodes = new ArrayList<>();
     private final List<Session> opened = new ArrayList<>();
     private final Client loader;
     private final Client other;
 
-    EmptyTableLoadTest(boolean isRouted) {
-        this.isRouted = isRouted;
+    EmptyTableLoadTest() {
         var first = new MemoryReplica();
         first.setCounting(addNode(first.newDatabase())::serveSequenceRequest);
         replica = isRouted ? new MemoryReplica(first).standby() : first;
@@ -105,15 +107,15 @@ class EmptyTableLoadTest {
             return copy(firstId, LATE, meanwhile);
         }
 
-        /// Copies 5 MB, some of it in large values. The client stops in the middle of the row after
+        /// Copies the rows. The client stops in the middle of the row after
         /// `sent` rows, or at the end of the data, while another thread runs `meanwhile`.
         String copy(int firstId, int sent, Runnable meanwhile) {
             var text = new StringBuilder();
             int stop = 0;
             for (int i = firstId; i < firstId + ROWS; i++) {
-                text.append(i).append('\t').append("x".repeat(i % 100 == 0 ? 20_000 : 7_000));
+                text.append(i).append('\t').append("x".repeat(i % 10 == 0 ? LARGE : WIDTH));
                 text.append('\n');
-                stop = i < firstId + sent ? text.length() + 10 : stop;
+                stop = i < firstId + sent ? text.length() + 5 : stop;
             }
             var bytes = text.toString().getBytes(StandardCharsets.UTF_8);
             client.copyData = new IdleSource(bytes, Math.min(stop, bytes.length), meanwhile);
@@ -163,7 +165,7 @@ class EmptyTableLoadTest {
         assertThat(other.ask(COUNT)).isEqualTo(String.valueOf(ROWS + more));
         other.run("set enable_seqscan = off");
         assertThat(other.ask("select count(*), sum(length(v)) from t where n > 0"))
-                .isEqualTo(ROWS + more + "|" + (ROWS * 7_000 + ROWS / 100 * 13_000));
+                .isEqualTo(ROWS + more + "|" + (ROWS * WIDTH + ROWS / 10 * (LARGE - WIDTH)));
     }
 
     private String storage() {
@@ -197,13 +199,13 @@ class EmptyTableLoadTest {
         other.run("commit; reset lock_timeout");
         assertComplete(1);
         assertThat(other.ask("select n_tup_ins from pg_stat_user_tables where relname = 't'"))
-                .isEqualTo("701");
+                .isEqualTo("71");
         assertThat(
                         other.ask(
                                 "select left(data, 22), count(*) from"
                                         + " pg_logical_slot_get_changes('s', null, null) where data"
                                         + " like 'table%' group by 1"))
-                .isEqualTo("table public.t: INSERT|701");
+                .isEqualTo("table public.t: INSERT|71");
     }
 
     @ParameterizedTest
@@ -212,9 +214,9 @@ class EmptyTableLoadTest {
             textBlock =
                     """
                     10  | values (5)                               | ! 23505
-                    650 | values (650)                             | ! 23505
-                    700 | values (5) on conflict do nothing        | INSERT 0 0
-                    650 | (id, n) values (0, 5)                    | ! 23505
+                    65  | values (65)                              | ! 23505
+                    70  | values (5) on conflict do nothing        | INSERT 0 0
+                    65  | (id, n) values (0, 5)                    | ! 23505
                     """)
     void anInsertOfALoadedKey_waitsForTheCopy(int sent, String rest, String expected) {
         var answer = new AtomicReference<CompletableFuture<String>>();
@@ -230,6 +232,32 @@ class EmptyTableLoadTest {
 
         assertThat(answer.get().join()).startsWith(expected);
         assertComplete(0);
+    }
+
+    /// The conversion stops at the first row, in the function of an index.
+    @Test
+    void writers_doNotWaitForTheConversion_unlessTheyWantALoadedKey() {
+        var gate = new Client();
+        gate.run(
+                "create function pass(int) returns int immutable language plpgsql as 'begin if $1 ="
+                    + " 1 then perform pg_advisory_lock_shared(1), pg_advisory_unlock_shared(1);"
+                    + " end if; return $1; end'; create index on t (pass(id))");
+        var answer = new AtomicReference<CompletableFuture<String>>();
+        Runnable insert =
+                () -> {
+                    gate.run("select pg_advisory_lock(1)");
+                    other.run("insert into t values (0); set lock_timeout = 1");
+                    assertThat(other.ask("insert into t (id, n) values (-1, 64)")).contains("55P03");
+                    assertThat(other.ask("update t set id = 65")).contains("55P03");
+                    other.run("reset lock_timeout");
+                    answer.set(other.start("insert into t values (60) on conflict do nothing"));
+                    gate.run("select pg_advisory_unlock(1)");
+                };
+
+        assertThat(loader.copy(1, insert)).isEqualTo(COPIED);
+
+        assertThat(answer.get().join()).isEqualTo("INSERT 0 0");
+        assertComplete(1);
     }
 
     @Test
@@ -249,7 +277,7 @@ class EmptyTableLoadTest {
         var answer = new AtomicReference<CompletableFuture<String>>();
         Runnable insert =
                 () -> {
-                    other.run("insert into t values (690)");
+                    other.run("insert into t values (69)");
                     answer.set(other.start("insert into t values (5)"));
                 };
 
@@ -264,7 +292,7 @@ class EmptyTableLoadTest {
         assertThat(loader.copy(1, () -> assertThat(other.copy(1_001, () -> {})).isEqualTo(COPIED)))
                 .isEqualTo(COPIED);
 
-        assertThat(other.ask("select count(*), count(distinct n) from t")).isEqualTo("1400|1400");
+        assertThat(other.ask("select count(*), count(distinct n) from t")).isEqualTo("140|140");
     }
 
     @ParameterizedTest
@@ -323,7 +351,7 @@ class EmptyTableLoadTest {
     void aCopyThatWaitsInAFunction_admitsWriters() {
         loader.client.copyData =
                 new ByteArrayInputStream(
-                                ("1\t" + "x".repeat(5 << 20) + "\n")
+                                ("1\t" + "x".repeat(7 * LARGE) + "\n")
                                         .getBytes(StandardCharsets.UTF_8))
                         ::read;
         other.run("select pg_advisory_lock(1)");
@@ -359,6 +387,6 @@ class EmptyTableLoadTest {
 
         assertThat(loader.copy(1, () -> {})).isEqualTo(COPIED);
 
-        assertThat(other.ask("select max(n) from t")).isEqualTo("700");
+        assertThat(other.ask("select max(n) from t")).isEqualTo("70");
     }
 }

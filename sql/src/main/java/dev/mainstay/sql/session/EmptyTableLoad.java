@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.copy.CopySource;
@@ -23,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The keys in the new storage are not locked. So if the table has a unique or exclusion
 /// constraint, the COPY keeps other writers out ([LoadLocks]), and polls whether one waits, also
-/// while its client is idle. If one does, the COPY *converts*: it inserts its rows into the table's
-/// own storage, which locks their keys, admits the writer, and goes on as an ordinary COPY.
+/// while its client is idle. If one does, the COPY *converts*: it has every member treat the loaded
+/// keys as locked ([LoadedKeySignals]), admits the writer, inserts its rows into the table's own
+/// storage, and goes on as an ordinary COPY.
 final class EmptyTableLoad {
 
     /// A load of more bytes than this takes the bulk path.
@@ -74,9 +77,8 @@ final class EmptyTableLoad {
         var engine = context.engine();
         var begun = isPossible() && source.isLongerThan(FEW) ? begin(columns, where) : null;
         if (begun == null) {
-            long count = engine.load(table, columns, rows, where, context.work());
             admitWriters();
-            return count;
+            return engine.load(table, columns, rows, where, context.work());
         }
         storage = begun;
         var parts = new SplitRows(rows);
@@ -125,16 +127,12 @@ final class EmptyTableLoad {
                 return null;
             }
         }
+        // A writer that waits is admitted after the rows that were read ahead.
+        boolean isWanted = source.isLongerThan(MUCH, this::awaitClient) || hasWaiter;
         // A writer may have committed before the lock was granted.
-        if (source.isLongerThan(MUCH, this::awaitClient)
-                && engine.allowsNewStorage(table, columns, where, context.work())) {
-            return engine.newStorage(table, context.work());
-        }
-        // A writer that waits already is admitted after the rows that were read ahead.
-        if (!hasWaiter) {
-            admitWriters();
-        }
-        return null;
+        return isWanted && engine.allowsNewStorage(table, columns, where, context.work())
+                ? engine.newStorage(table, context.work())
+                : null;
     }
 
     /// Waits for the client's next bytes. Returns false if a writer waits for this COPY.
@@ -159,11 +157,22 @@ final class EmptyTableLoad {
 
     /// Leaves the bulk path. May run in the middle of a row that is being parsed.
     private void convert() {
-        if (storage != null) {
-            storage.insertRows();
-            storage = null;
+        var loaded = requireNonNull(storage);
+        storage = null;
+        if (!excludesWriters) {
+            loaded.insertRows();
+            return;
         }
-        admitWriters();
+        var signals = new LoadedKeySignals(context, table, loaded.table());
+        try {
+            if (signals.tryAdd()) {
+                admitWriters();
+            }
+            loaded.insertRows();
+            admitWriters();
+        } finally {
+            signals.withdraw();
+        }
     }
 
     private void admitWriters() {

@@ -164,6 +164,7 @@ final class SessionViews implements ServerRows {
             case ProgressViews.REQUEST -> ProgressViews.tasks(sessions);
             case OpenSnapshots.REQUEST, OpenSnapshots.SWAP_REQUEST -> OpenSnapshots.answer(sessions, question);
             case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
+            case String _ when LoadedKeySignals.isRequest(question) -> LoadedKeySignals.handle(sessions, question);
             default ->
                     SubscriptionSignals.isRequest(question)
                             ? SubscriptionSignals.handle(sessions, question)

@@ -16,7 +16,7 @@
 ///   [TemporarySchema], [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects],
 ///   [SessionCursorPositions].
 /// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
-///   [LostCommitReport], [StatementAttempt], [AnnouncedSwaps].
+///   [LostCommitReport], [StatementAttempt], [AnnouncedSwaps], [LoadedKeySignals].
 /// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],
 ///   [BodyLocations].
 /// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],

@@ -42,6 +42,7 @@ public final class StorageRows {
         } catch (SqlException e) {
             throw transaction.writerLocks().inOrder(e);
         }
+        transaction.awaitPipelinedLocks();
         foreignKeys.runQueued();
     }
 

@@ -7,6 +7,7 @@ import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Map;
 
 /// The locks that hide from other sessions that a COPY fills new storage for an empty table.
@@ -48,9 +49,18 @@ public final class LoadLocks {
         return !isFree(ofTable(relation, TableLockMode.SHARE_ROW_EXCLUSIVE));
     }
 
-    /// Undoes [#excludeWriters], once the keys that the transaction has inserted are locked.
+    /// Stores all keys of the new storages where other nodes can read them, and locks each storage
+    /// for [LoadedKeys].
+    public void storeKeys(Collection<Integer> storages) {
+        transaction.privateRanges.settle();
+        transaction.privateRanges.sendAll(false);
+        for (int storage : storages) {
+            locks.take(LoadedKeys.lockOf(storage, RowLockMode.UPDATE), LockWait.BLOCK);
+        }
+    }
+
+    /// Undoes [#excludeWriters].
     public void admitWriters(int relation) {
-        transaction.awaitPipelinedLocks();
         release(ofTable(relation, TableLockMode.SHARE));
         release(ofLoad(relation, RowLockMode.UPDATE));
     }

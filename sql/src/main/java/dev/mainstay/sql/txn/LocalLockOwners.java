@@ -18,6 +18,8 @@ public final class LocalLockOwners {
     /// The heap bytes of one owner's row locks at which they spill.
     final long heapLimit;
 
+    public final LoadedKeys loadedKeys = new LoadedKeys();
+
     private final ReplicatedStore store;
     private final LeaderLocks locks;
     private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();

@@ -35,6 +35,8 @@ public final class SessionLocks {
     /// away, and no commit depends on it.
     final OwnedLocks tables;
 
+    final LoadedKeys loadedKeys;
+
     /// Held while the locks change, since a delayed unlock runs on another thread.
     private final ReentrantLock use = new ReentrantLock();
 
@@ -70,6 +72,7 @@ public final class SessionLocks {
     SessionLocks(LocalLockOwners owners, int processId, int database) {
         this.database = database;
         this.processId = processId;
+        loadedKeys = owners.loadedKeys;
         inCluster = new OwnedLocks(owners, processId, false, this::deadlockMillis);
         onNode = new OwnedLocks(owners, processId, true, this::deadlockMillis);
         tables = new OwnedLocks(owners, processId, false, this::deadlockMillis);
