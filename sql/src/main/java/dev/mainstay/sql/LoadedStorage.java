@@ -27,7 +27,8 @@ record LoadedStorage(
 
     /// Returns false if the table has rows, or if its storage is new in this transaction anyway.
     static boolean canReplace(Relation table, Transaction transaction) {
-        return !StorageRows.isPrivate(table, transaction) && StorageRows.isEmpty(table, transaction);
+        return !StorageRows.isPrivate(table, transaction)
+                && StorageRows.isEmpty(table, transaction);
     }
 
     static LoadedStorage of(

@@ -368,7 +368,8 @@ public final class SqlEngine implements Engine {
 
     @Override
     public NewStorage newStorage(Relation table, StatementContext work) {
-        return LoadedStorage.of(table, tables, ddl(work), () -> execution(new @Nullable Object[0], work));
+        return LoadedStorage.of(
+                table, tables, ddl(work), () -> execution(new @Nullable Object[0], work));
     }
 
     @Override

@@ -107,8 +107,8 @@ class EmptyTableLoadTest {
             return copy(firstId, LATE, meanwhile);
         }
 
-        /// Copies the rows. The client stops in the middle of the row after
-        /// `sent` rows, or at the end of the data, while another thread runs `meanwhile`.
+        /// Copies the rows. The client stops in the middle of the row after `sent` rows, or at the
+        /// end of the data, while another thread runs `meanwhile`.
         String copy(int firstId, int sent, Runnable meanwhile) {
             var text = new StringBuilder();
             int stop = 0;
@@ -176,7 +176,8 @@ class EmptyTableLoadTest {
     void aCopyThatIsAlone_storesItsRowsAhead_andReadersSeeNoneUntilItsCommit() {
         var before = storage();
 
-        assertThat(loader.copy(1, () -> assertThat(other.ask(COUNT)).isEqualTo("0"))).isEqualTo(COPIED);
+        assertThat(loader.copy(1, () -> assertThat(other.ask(COUNT)).isEqualTo("0")))
+                .isEqualTo(COPIED);
 
         assertThat(replica.ingests()).isPositive();
         assertThat(replica.intentSets()).isEmpty();
@@ -247,7 +248,8 @@ class EmptyTableLoadTest {
                 () -> {
                     gate.run("select pg_advisory_lock(1)");
                     other.run("insert into t values (0); set lock_timeout = 1");
-                    assertThat(other.ask("insert into t (id, n) values (-1, 64)")).contains("55P03");
+                    assertThat(other.ask("insert into t (id, n) values (-1, 64)"))
+                            .contains("55P03");
                     assertThat(other.ask("update t set id = 65")).contains("55P03");
                     other.run("reset lock_timeout");
                     answer.set(other.start("insert into t values (60) on conflict do nothing"));
@@ -355,7 +357,9 @@ class EmptyTableLoadTest {
                                         .getBytes(StandardCharsets.UTF_8))
                         ::read;
         other.run("select pg_advisory_lock(1)");
-        var copy = loader.start("copy t (id, v) from stdin where pg_advisory_xact_lock(id) is not null");
+        var copy =
+                loader.start(
+                        "copy t (id, v) from stdin where pg_advisory_xact_lock(id) is not null");
 
         other.run("insert into t values (0); select pg_advisory_unlock(1)");
 

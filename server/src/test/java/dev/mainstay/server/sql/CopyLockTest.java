@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.cli.Await;
 import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.server.pgwire.DevServer;
-import dev.mainstay.server.cli.Await;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.SQLException;
@@ -41,12 +41,15 @@ class CopyLockTest {
             answer(other, "CREATE TABLE t (a serial PRIMARY KEY, b text)");
             answer(other, "SET lock_timeout = 1");
             var row = ("x".repeat(10_000) + "\n").getBytes(UTF_8);
-            var copy = loader.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY t (b) FROM STDIN");
+            var copy =
+                    loader.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY t (b) FROM STDIN");
             for (int i = 0; i < 500; i++) {
                 copy.writeToCopy(row, 0, row.length);
             }
             copy.flushCopy();
-            Await.until(() -> answer(other, "SELECT tuples_processed FROM pg_stat_progress_copy").equals("500"));
+            Await.until(() ->
+                    answer(other, "SELECT tuples_processed FROM pg_stat_progress_copy")
+                            .equals("500"));
 
             assertThat(answer(other, "INSERT INTO t VALUES (500)")).startsWith("55P03 ");
             assertThat(answer(other, "INSERT INTO t VALUES (0) RETURNING a")).isEqualTo("0");

@@ -21,8 +21,8 @@ public final class PrefetchedSource implements CopySource {
         return isLongerThan(bytes, () -> true);
     }
 
-    /// Like [#isLongerThan(int)], but returns false as soon as `mayRead` does, which is asked before
-    /// each read.
+    /// Like [#isLongerThan(int)], but returns false as soon as `mayRead` does, which is asked
+    /// before each read.
     public boolean isLongerThan(int bytes, BooleanSupplier mayRead) {
         while (!isOver && end <= bytes && mayRead.getAsBoolean()) {
             if (end == ahead.length) {

@@ -176,7 +176,9 @@ final class CopyCommand {
         }
         var client = context.client.copyIn(options.isBinary(), columns.size());
         var load = new EmptyTableLoad(context, table, progress.counted(client, options.isBinary()));
-        var reader = new CopyReader(table.name(), options, described, load.source(), context.env.formats());
+        var reader =
+                new CopyReader(
+                        table.name(), options, described, load.source(), context.env.formats());
         long rows;
         try {
             rows = load.run(numbers, reader, statement.whereClause());

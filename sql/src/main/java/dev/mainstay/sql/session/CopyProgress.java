@@ -19,22 +19,24 @@ final class CopyProgress implements AutoCloseable {
 
     CopySource counted(CopySource source, boolean isBinary) {
         return new CopySource() {
-@Override
-public boolean await(int millis) { return source.await(millis); }
+            @Override
+            public boolean await(int millis) {
+                return source.await(millis);
+            }
 
-@Override
-public int read(byte[] into, int from, int length) {
-            int read = source.read(into, from, length);
-            progress.add(Progress.Counter.BYTES, Math.max(0, read));
-            if (!isBinary && progress.count(Progress.Counter.TUPLES_DONE) == 0) {
-                for (int i = from; i < from + read; i++) {
-                    if (into[i] == '\n') {
-                        progress.add(Progress.Counter.LINES_AHEAD, 1);
+            @Override
+            public int read(byte[] into, int from, int length) {
+                int read = source.read(into, from, length);
+                progress.add(Progress.Counter.BYTES, Math.max(0, read));
+                if (!isBinary && progress.count(Progress.Counter.TUPLES_DONE) == 0) {
+                    for (int i = from; i < from + read; i++) {
+                        if (into[i] == '\n') {
+                            progress.add(Progress.Counter.LINES_AHEAD, 1);
+                        }
                     }
                 }
+                return read;
             }
-            return read;
-}
         };
     }
 

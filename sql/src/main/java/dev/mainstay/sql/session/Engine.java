@@ -111,8 +111,9 @@ public interface Engine {
     /// checked.
     long loadSorted(Relation table, List<Integer> columns, Rows rows, StatementContext work);
 
-    /// Returns whether a [#load] may fill a [NewStorage]. It may not if the table has rows, has such
-    /// storage already, or if the load calls a function that might miss the rows loaded so far.
+    /// Returns whether a [#load] may fill a [NewStorage]. It may not if the table has rows, has
+    /// such storage already, or if the load calls a function that might miss the rows loaded so
+    /// far.
     boolean allowsNewStorage(
             Relation table,
             List<Integer> columns,

@@ -60,7 +60,8 @@ final class LoadedKeySignals {
     /// Returns whether every member has confirmed the request.
     private boolean send(String verb) {
         var request = new StringBuilder(verb);
-        storages.forEach((own, loaded) -> request.append(' ').append(own).append(' ').append(loaded));
+        storages.forEach(
+                (own, loaded) -> request.append(' ').append(own).append(' ').append(loaded));
         var _ = handle(context.node, request.toString());
         var bytes = request.toString().getBytes(StandardCharsets.UTF_8);
         return context.engineServices.cluster().askSessions(bytes).values().stream()

@@ -162,9 +162,11 @@ final class SessionViews implements ServerRows {
             case "pg_stat_statements" -> sessions.statements.shortRows();
             case LoadHistory.REQUEST -> sessions.load().rows();
             case ProgressViews.REQUEST -> ProgressViews.tasks(sessions);
-            case OpenSnapshots.REQUEST, OpenSnapshots.SWAP_REQUEST -> OpenSnapshots.answer(sessions, question);
+            case OpenSnapshots.REQUEST, OpenSnapshots.SWAP_REQUEST ->
+                    OpenSnapshots.answer(sessions, question);
             case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
-            case String _ when LoadedKeySignals.isRequest(question) -> LoadedKeySignals.handle(sessions, question);
+            case String _ when LoadedKeySignals.isRequest(question) ->
+                    LoadedKeySignals.handle(sessions, question);
             default ->
                     SubscriptionSignals.isRequest(question)
                             ? SubscriptionSignals.handle(sessions, question)

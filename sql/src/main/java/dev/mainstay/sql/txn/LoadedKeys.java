@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// writer on this node treats such a key as locked by its COPY. Thread-safe.
 ///
 /// A COPY first stores all its keys and locks their storage as a whole ([LoadLocks#storeKeys]), and
-/// then names that storage to every member. It withdraws the storage once it has locked each key.
-/// A storage that is never withdrawn is harmless, because its lock is free.
+/// then names that storage to every member. It withdraws the storage once it has locked each key. A
+/// storage that is never withdrawn is harmless, because its lock is free.
 public final class LoadedKeys {
 
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;

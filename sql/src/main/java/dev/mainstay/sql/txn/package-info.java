@@ -11,7 +11,8 @@
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
 ///   [SpilledEffects], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
 /// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
-///   [TablesInUse], [SessionLocks], [SlotLock], [LoadLocks], [LoadedKeys], [RowLockMode], [LockWait].
+///   [TablesInUse], [SessionLocks], [SlotLock], [LoadLocks], [LoadedKeys], [RowLockMode],
+///   [LockWait].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
 /// - Committing: [TransactionCommit], [RangeValidation], [CommitCommands], [IntentStaging],
