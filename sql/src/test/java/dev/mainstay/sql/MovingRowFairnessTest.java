@@ -58,7 +58,7 @@ class MovingRowFairnessTest {
                 () -> {
                     var sql =
                             "update t set id = id + 1 where id = (select id from t for update skip"
-                                + " locked)";
+                                    + " locked)";
                     if (moves.get() < MOVES_MAX && writer.ask(sql).contains("UPDATE 1")) {
                         moves.incrementAndGet();
                     }
@@ -192,5 +192,26 @@ class MovingRowFairnessTest {
         assertThat(answer.join()).doesNotContain("! ");
 
         run(holder, "set lock_timeout = '1s'; insert into t values (1, 'y')");
+    }
+
+    @Test
+    void aWriterThatWaitsForASharer_leavesTheOldKeyFree() throws InterruptedException {
+        var server = started(MemoryServer.routed());
+        var holder = server.connect();
+        run(holder, TABLES);
+        run(holder, "select pg_advisory_lock(1)");
+        var waiter = server.connect();
+        var answer =
+                start(
+                        waiter,
+                        "begin; update t set id = id + 10 where pg_advisory_xact_lock(id * 0 + 1)"
+                            + " is not null");
+        run(holder, "update t set id = 2");
+        run(holder, "begin; select from t for key share; select pg_advisory_unlock(1)");
+        awaitBlocked(waiter, answer);
+        run(holder, "update t set id = 3; commit");
+        assertThat(answer.join()).contains("UPDATE 1");
+
+        run(holder, "set lock_timeout = '1s'; insert into t values (2, 'y')");
     }
 }

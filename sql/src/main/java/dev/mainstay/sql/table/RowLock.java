@@ -127,6 +127,10 @@ final class RowLock implements AutoCloseable {
         transaction.writerLocks().unlockForWriting(key, null);
         transaction.lock(key, taken, LockWait.BLOCK);
         var now = transaction.getNewest(key);
+        if (now == null) {
+            // The row's next writer may need the old key again.
+            transaction.releaseLock(key);
+        }
         return now != null && now.revision() == Objects.requireNonNull(newest).revision();
     }
 
