@@ -6,6 +6,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <modules>
+    <module>consensus/support</module>
     <module>consensus</module>
     <module>statemachine</module>
     <module>sql</module>
@@ -35,6 +36,8 @@
   </properties>
   <dependencyManagement>
     <dependencies>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><version>${project.version}</version></dependency>

@@ -8,6 +8,8 @@
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>

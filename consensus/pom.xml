@@ -5,6 +5,8 @@
   <artifactId>consensus</artifactId>
   <properties><test.forks>2</test.forks></properties>
   <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-common</artifactId></dependency>

@@ -9,6 +9,8 @@
     <debezium.version>3.7.1.Final</debezium.version>
   </properties>
   <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

@@ -5,6 +5,8 @@
   <artifactId>server</artifactId>
   <properties><test.forks>2</test.forks><maven.test.skip>false</maven.test.skip></properties>
   <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId></dependency>

@@ -4,6 +4,8 @@
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>sql</artifactId>
   <dependencies>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>

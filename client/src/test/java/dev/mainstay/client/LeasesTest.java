@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.client.FakeNode.Fate;
 import dev.mainstay.client.proto.CommitRequest;
+import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;

@@ -13,6 +13,7 @@ import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.StoreGrpc;
+import dev.mainstay.support.Await;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.mainstay.client.internal.Threads;
+import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

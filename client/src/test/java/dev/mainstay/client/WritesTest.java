@@ -8,6 +8,7 @@ import dev.mainstay.client.FakeNode.Fate;
 import dev.mainstay.client.internal.Threads;
 import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.ReadMode;
+import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
+import dev.mainstay.support.Await;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.ReadIndex.NoLeader;
 import dev.mainstay.consensus.ReadIndex.Reach;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package dev.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
@@ -16,6 +15,7 @@ import dev.mainstay.server.archive.timeline.BackupManifest;
 import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

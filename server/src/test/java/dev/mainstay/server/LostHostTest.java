@@ -3,12 +3,12 @@ package dev.mainstay.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.admin.JoinService;
-import dev.mainstay.server.cli.Await;
 import dev.mainstay.server.cli.Cli;
 import dev.mainstay.server.cli.FakeNode;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.OwnAuthority;
+import dev.mainstay.support.Await;
 import io.grpc.Grpc;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;

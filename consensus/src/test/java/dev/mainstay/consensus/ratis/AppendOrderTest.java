@@ -3,7 +3,7 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
+import dev.mainstay.support.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
+import dev.mainstay.support.Await;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;

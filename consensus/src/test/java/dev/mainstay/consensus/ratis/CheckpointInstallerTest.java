@@ -3,13 +3,13 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndex;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

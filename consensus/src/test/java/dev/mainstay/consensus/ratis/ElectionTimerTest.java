@@ -2,9 +2,9 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.ratis.ElectionTimer.Follower;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.Footprint;
@@ -11,6 +10,7 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
+import dev.mainstay.support.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;

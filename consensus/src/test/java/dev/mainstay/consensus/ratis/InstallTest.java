@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

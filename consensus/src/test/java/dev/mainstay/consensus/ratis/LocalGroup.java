@@ -1,6 +1,5 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.CountingMachine;
@@ -18,6 +17,7 @@ import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

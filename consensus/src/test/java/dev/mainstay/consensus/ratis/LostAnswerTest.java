@@ -1,6 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Await;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,6 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogPosition;
@@ -10,6 +9,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndex;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
@@ -15,6 +14,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Peers.Fitness;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

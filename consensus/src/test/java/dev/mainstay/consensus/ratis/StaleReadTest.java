@@ -2,7 +2,6 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
@@ -11,6 +10,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndexRounds;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

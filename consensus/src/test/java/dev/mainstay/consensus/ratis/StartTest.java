@@ -3,13 +3,13 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.Firewall;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LocalPeers;
 import dev.mainstay.consensus.Role;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;

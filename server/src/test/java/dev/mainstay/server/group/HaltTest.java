@@ -4,8 +4,8 @@ import static dev.mainstay.server.group.Client.await;
 import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static dev.mainstay.server.group.Client.await;
 import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.support.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

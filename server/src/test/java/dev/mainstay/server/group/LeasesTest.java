@@ -4,10 +4,10 @@ import static dev.mainstay.server.group.Client.await;
 import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

@@ -3,7 +3,6 @@ package dev.mainstay.server.group;
 import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.server.gateway.Members;
@@ -13,6 +12,7 @@ import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.mainstay.server.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Firewall;
 import dev.mainstay.consensus.Identity;
@@ -11,6 +10,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.statemachine.Digest;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

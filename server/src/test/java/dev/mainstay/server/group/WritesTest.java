@@ -4,13 +4,13 @@ import static dev.mainstay.server.group.Client.await;
 import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.statemachine.apply.KvReplay;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package dev.mainstay.server.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.kv.watch.Await;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.JobStatus.State;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Objects;

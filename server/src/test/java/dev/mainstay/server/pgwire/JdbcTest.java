@@ -3,7 +3,7 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
+import dev.mainstay.support.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;

@@ -3,8 +3,8 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.support.Await;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -2,9 +2,9 @@ package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.kv.watch.Await;
 import dev.mainstay.server.sql.DiscardingClient;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.support.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.server.cli.Await;
 import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.SQLException;

@@ -4,11 +4,11 @@ import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

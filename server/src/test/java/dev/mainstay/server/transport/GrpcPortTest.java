@@ -2,11 +2,11 @@ package dev.mainstay.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.support.Await;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Status;

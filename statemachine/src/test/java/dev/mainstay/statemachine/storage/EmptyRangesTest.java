@@ -4,6 +4,7 @@ import static dev.mainstay.statemachine.storage.Bytes.bytes;
 import static dev.mainstay.statemachine.storage.ColumnFamily.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

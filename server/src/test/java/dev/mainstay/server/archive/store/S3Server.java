@@ -2,8 +2,8 @@ package dev.mainstay.server.archive.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.ratis.LocalGroup;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

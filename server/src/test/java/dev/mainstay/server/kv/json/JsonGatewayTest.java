@@ -7,7 +7,7 @@ import dev.mainstay.client.proto.KVGrpc;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.gateway.Readiness;
-import dev.mainstay.server.kv.watch.Await;
+import dev.mainstay.support.Await;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.http.HttpResponse;

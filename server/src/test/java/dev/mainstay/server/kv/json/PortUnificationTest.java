@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.client.proto.KVGrpc;
 import dev.mainstay.client.proto.RangeRequest;
-import dev.mainstay.server.kv.watch.Await;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

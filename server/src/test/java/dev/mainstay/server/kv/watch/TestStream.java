@@ -8,6 +8,7 @@ import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.client.proto.WatchProgressRequest;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
+import dev.mainstay.support.Await;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.Status;

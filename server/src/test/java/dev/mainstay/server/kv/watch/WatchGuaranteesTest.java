@@ -5,6 +5,7 @@ import static dev.mainstay.server.kv.watch.MemoryFeed.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.client.proto.WatchResponse;
+import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,7 @@ import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.WatchCreateRequest;
 import dev.mainstay.client.proto.WatchCreateRequest.FilterType;
 import dev.mainstay.client.proto.WatchResponse;
+import dev.mainstay.support.Await;
 import io.grpc.Status;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;

@@ -2,7 +2,6 @@ package dev.mainstay.server.sql.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.cli.Await;
 import dev.mainstay.server.kv.FakeGateway;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.CommitIntents;
@@ -12,6 +11,7 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.support.Await;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
