@@ -12,7 +12,7 @@
 ///   [SpilledEffects], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
 /// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
 ///   [TablesInUse], [SessionLocks], [SlotLock], [LoadLocks], [LoadedKeys], [RowLockMode],
-///   [LockWait].
+///   [LockWait], [LeaderRetry].
 /// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
 ///   lock table itself is in `txn.lock`.
 /// - Committing: [TransactionCommit], [RangeValidation], [CommitCommands], [IntentStaging],
