@@ -13,7 +13,7 @@ import dev.mainstay.server.archive.store.S3Server;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.archive.timeline.BackupManifest;
 import dev.mainstay.server.archive.timeline.Timeline;
-import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
 import dev.mainstay.support.Await;
 import java.io.IOException;

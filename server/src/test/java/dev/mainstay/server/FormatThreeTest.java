@@ -17,7 +17,7 @@ import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.backup.InitialState;
-import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
 import dev.mainstay.support.Await;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.admin.TextCalls;
-import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;

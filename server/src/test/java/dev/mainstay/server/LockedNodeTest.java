@@ -23,7 +23,7 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.backup.StateImage;
-import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;

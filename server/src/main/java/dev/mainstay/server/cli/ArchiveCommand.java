@@ -3,6 +3,9 @@ package dev.mainstay.server.cli;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.timeline.TimelineChoice;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.ProgressBar;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +40,7 @@ final class ArchiveCommand {
             TimelineChoice.describe(timelines)
                     .lines()
                     .skip(1)
-                    .forEach(line -> Cli.print(line.strip()));
+                    .forEach(line -> Terminal.print(line.strip()));
         }
     }
 
@@ -73,7 +76,7 @@ final class ArchiveCommand {
             } finally {
                 DurableFiles.deleteTree(folder);
             }
-            Cli.print("the archive %s restores".formatted(files.url()));
+            Terminal.print("the archive %s restores".formatted(files.url()));
         }
     }
 }

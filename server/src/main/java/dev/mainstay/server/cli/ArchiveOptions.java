@@ -1,6 +1,8 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.cli.local.ClusterCommand;
+import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import java.io.IOException;

@@ -2,6 +2,10 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.backup.BackupFile;
+import dev.mainstay.server.cli.remote.ConnectionOptions;
+import dev.mainstay.server.cli.remote.RemoteAdmin;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
@@ -56,7 +60,7 @@ final class BackupCommand implements Callable<Integer> {
             var header = BackupFile.check(part);
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(file.toAbsolutePath().resolveSibling("."));
-            Cli.print("%s: %s, %s".formatted(file, size(Files.size(file)), header.describe()));
+            Terminal.print("%s: %s, %s".formatted(file, size(Files.size(file)), header.describe()));
         } finally {
             Files.deleteIfExists(part);
         }

@@ -1,5 +1,7 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -54,7 +56,7 @@ final class CertificateCommand implements Callable<Integer> {
             make(name);
         } else if (name == null && revoked != null) {
             var whose = TokenCommand.authority(file).revoke(revoked);
-            Cli.print(
+            Terminal.print(
                     "revoked: this certificate of %s. This node tells the others, once it runs and has a leader."
                             .formatted(whose));
         } else {

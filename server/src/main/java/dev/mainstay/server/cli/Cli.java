@@ -1,11 +1,23 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.local.ClusterCommand;
+import dev.mainstay.server.cli.start.DiscoverCommand;
+import dev.mainstay.server.cli.start.NoNodes;
+import dev.mainstay.server.cli.start.NodeStarter;
+import dev.mainstay.server.cli.start.RecoverCommand;
+import dev.mainstay.server.cli.start.ServerCommand;
+import dev.mainstay.server.cli.start.SettingsCommand;
+import dev.mainstay.server.cli.start.StartRefused;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.FileErrors;
+import dev.mainstay.server.cli.terminal.HelpCommand;
+import dev.mainstay.server.cli.terminal.Terminal;
+import dev.mainstay.server.cli.terminal.UsageErrors;
+import dev.mainstay.server.cli.warmup.WarmupCommand;
 import dev.mainstay.server.config.BadConfig;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -78,18 +90,7 @@ public final class Cli {
             mixinStandardHelpOptions = true,
             description = "Prints a completion script for bash and zsh.")
     void completion() {
-        print(AutoComplete.bash("mainstay", commands(new NoNodes())));
-    }
-
-    /// Returns the terminal at which the user can be asked, or null in a script.
-    @SuppressWarnings("SystemConsoleNull") // It is null again since JDK 25.
-    static @Nullable Console terminal() {
-        var console = System.console();
-        return console != null && console.isTerminal() ? console : null;
-    }
-
-    static void print(String line) {
-        System.out.println(line);
+        Terminal.print(AutoComplete.bash("mainstay", commands(new NoNodes())));
     }
 
     private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed)

@@ -1,5 +1,7 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.movein.MoveIn;
 import dev.mainstay.server.movein.MoveInFailure;
 import dev.mainstay.server.movein.ServerAddress;
@@ -96,11 +98,11 @@ final class MoveInCommand implements Callable<Integer> {
         var from = ServerAddress.ofSource(source);
         var to = ServerAddress.ofTarget(target, System.getenv(), from);
         var options = new MoveIn.Options(Set.copyOf(leftOut), Duration.ofSeconds(pauseSecondsMax));
-        return new MoveIn(withPassword(from), withPassword(to), options, Cli::print);
+        return new MoveIn(withPassword(from), withPassword(to), options, Terminal::print);
     }
 
     private static ServerAddress withPassword(ServerAddress address) {
-        var terminal = Cli.terminal();
+        var terminal = Terminal.console();
         return terminal == null
                 ? address
                 : address.askingForPassword(prompt ->
@@ -110,7 +112,7 @@ final class MoveInCommand implements Callable<Integer> {
     }
 
     private static boolean isConfirmed() {
-        var terminal = Cli.terminal();
+        var terminal = Terminal.console();
         var answer =
                 terminal == null
                         ? null

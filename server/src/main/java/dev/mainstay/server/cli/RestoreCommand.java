@@ -5,6 +5,20 @@ import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.backup.BackupSource;
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.cli.local.ClusterFolder;
+import dev.mainstay.server.cli.local.LaunchCommand;
+import dev.mainstay.server.cli.local.LocalCluster;
+import dev.mainstay.server.cli.local.StartOptions;
+import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.cli.start.BootstrapOptions;
+import dev.mainstay.server.cli.start.DirectoryLock;
+import dev.mainstay.server.cli.start.NodeStarter;
+import dev.mainstay.server.cli.start.OwnCertificates;
+import dev.mainstay.server.cli.start.ServerCommand;
+import dev.mainstay.server.cli.start.StartRefused;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.ProgressBar;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
@@ -156,7 +170,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw new CommandFailure("--set needs --dir or --archive");
         }
         if (asked.isChecking) {
-            Cli.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
+            Terminal.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
             return 0;
         }
         return restore(asked, InitialState.ofBackup(file));
@@ -220,7 +234,7 @@ final class RestoreCommand implements Callable<Integer> {
                             config.directory(),
                             new BootstrapOptions(group, self.id(), List.of(self)));
             if (OwnCertificates.createAuthority(config, isEncrypted)) {
-                Cli.print(
+                Terminal.print(
                         "A backup holds no private keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"
                                 .formatted(
                                         CertificateAuthority.open(config.directory())
@@ -229,6 +243,6 @@ final class RestoreCommand implements Callable<Integer> {
                                         configFile));
             }
         }
-        Cli.print("restored; start it with: mainstay server --config " + configFile);
+        Terminal.print("restored; start it with: mainstay server --config " + configFile);
     }
 }

@@ -1,5 +1,10 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.remote.NodeReport;
+import dev.mainstay.server.cli.start.StandbySource;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.HelpCommand;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.follow.ArchiveSource;
 import java.time.Duration;
@@ -33,26 +38,26 @@ final class SiteCommand {
             })
     int status(@Mixin SiteTarget target) throws CommandFailure, BadConfig {
         var status = target.call("Status", Map.of());
-        Cli.print(
+        Terminal.print(
                 "role         %s, timeline %s"
                         .formatted(status.get("role"), status.get("timeline")));
-        Cli.print("last commit  " + position(status, ""));
+        Terminal.print("last commit  " + position(status, ""));
         boolean isLive = SiteTarget.is(status, "is_live");
         if ("standby".equals(status.get("role"))) {
             var waiting = SiteTarget.is(status, "is_copying") ? "copying" : "out of touch";
-            Cli.print(
+            Terminal.print(
                     "follows      %s (%s)"
                             .formatted(status.get("sources"), isLive ? "streaming" : waiting));
             if (number(status, "primary_micros") != 0) {
-                Cli.print(
+                Terminal.print(
                         "primary      %s, %d bytes ahead"
                                 .formatted(position(status, "primary_"), behind(status)));
             }
         } else {
             var standbys = status.getOrDefault("standbys", "");
-            Cli.print("standbys     " + (standbys.isEmpty() ? "none" : standbys));
+            Terminal.print("standbys     " + (standbys.isEmpty() ? "none" : standbys));
         }
-        return isLive && !"fenced".equals(status.get("role")) ? 0 : StatusCommand.DEGRADED;
+        return isLive && !"fenced".equals(status.get("role")) ? 0 : NodeReport.DEGRADED;
     }
 
     @Command(
@@ -91,27 +96,28 @@ final class SiteCommand {
                                         .contains(old),
                         OLD_PRIMARY_WAIT)
                 == null) {
-            Cli.print(
+            Terminal.print(
                     "The old primary is fenced, and becomes the standby as soon as it reaches this"
                             + " site.");
-            return StatusCommand.DEGRADED;
+            return NodeReport.DEGRADED;
         }
-        Cli.print("The old primary follows as a standby.");
+        Terminal.print("The old primary follows as a standby.");
         return 0;
     }
 
     private static void finishPromotion(SiteTarget target, Map<String, String> report)
             throws CommandFailure, BadConfig, InterruptedException {
         if (report.isEmpty()) {
-            Cli.print("The cluster was promoted before.");
+            Terminal.print("The cluster was promoted before.");
         } else {
-            Cli.print(
+            Terminal.print(
                     "Promotes from %s. Its last commit: %s."
                             .formatted(report.get("node"), position(report, "")));
-            Cli.print(losses(report));
+            Terminal.print(losses(report));
         }
         var status = target.awaitRole("primary");
-        Cli.print("The cluster is the primary, on timeline %s.".formatted(status.get("timeline")));
+        Terminal.print(
+                "The cluster is the primary, on timeline %s.".formatted(status.get("timeline")));
     }
 
     static String losses(Map<String, String> report) {
@@ -158,9 +164,10 @@ final class SiteCommand {
                 target.call(
                         "Follow", Map.of("sources", sources, "force", Boolean.toString(isForced)));
         var status = target.awaitRole("standby");
-        Cli.print("The cluster is a standby, on timeline %s.".formatted(status.get("timeline")));
+        Terminal.print(
+                "The cluster is a standby, on timeline %s.".formatted(status.get("timeline")));
         if (!status.getOrDefault("diverged", "").isEmpty()) {
-            Cli.print("Its diverged data are kept in " + status.get("diverged"));
+            Terminal.print("Its diverged data are kept in " + status.get("diverged"));
         }
         return 0;
     }
@@ -175,7 +182,7 @@ final class SiteCommand {
                     boolean isForced)
             throws CommandFailure, BadConfig {
         var _ = target.call("Resume", Map.of("force", Boolean.toString(isForced)));
-        Cli.print("The cluster takes writes.");
+        Terminal.print("The cluster takes writes.");
         return 0;
     }
 

@@ -1,5 +1,9 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.local.ClusterFolder;
+import dev.mainstay.server.cli.remote.ConnectionOptions;
+import dev.mainstay.server.cli.remote.RemoteAdmin;
+import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
 import java.nio.file.Path;
 import java.time.Duration;

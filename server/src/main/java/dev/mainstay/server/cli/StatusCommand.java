@@ -2,6 +2,12 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersResponse;
+import dev.mainstay.server.cli.remote.ConnectionOptions;
+import dev.mainstay.server.cli.remote.NodeReport;
+import dev.mainstay.server.cli.remote.RemoteAdmin;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.Terminal;
+import dev.mainstay.server.cli.terminal.TextTable;
 import dev.mainstay.server.config.BadConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +38,6 @@ final class StatusCommand implements Callable<Integer> {
             description = "gRPC addresses of nodes. The first that answers is used.")
     private List<String> endpoints = List.of();
 
-    /// The cluster serves, but needs attention. Exit code 2 is a usage error.
-    static final int DEGRADED = 3;
-
     @Mixin private ConnectionOptions access = new ConnectionOptions();
 
     private static final String NO_MAJORITY =
@@ -53,10 +56,10 @@ final class StatusCommand implements Callable<Integer> {
         for (var member : response.getMembersList()) {
             addRow(table, member);
         }
-        table.lines().forEach(Cli::print);
-        answer.nearlyFull.forEach(name -> Cli.print(NodeReport.nearlyFull(name)));
+        table.lines().forEach(Terminal::print);
+        answer.nearlyFull.forEach(name -> Terminal.print(NodeReport.nearlyFull(name)));
         if (isWithoutMajority(response)) {
-            Cli.print(NO_MAJORITY);
+            Terminal.print(NO_MAJORITY);
         }
         return exitCode(response, answer.nearlyFull);
     }
@@ -68,7 +71,7 @@ final class StatusCommand implements Callable<Integer> {
         boolean isAnyDown =
                 response.getMembersList().stream()
                         .anyMatch(member -> member.getRole().equals("down"));
-        return isAnyDown || !nearlyFull.isEmpty() ? DEGRADED : 0;
+        return isAnyDown || !nearlyFull.isEmpty() ? NodeReport.DEGRADED : 0;
     }
 
     private static boolean isWithoutMajority(MembersResponse response) {

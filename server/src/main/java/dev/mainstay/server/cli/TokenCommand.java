@@ -1,5 +1,8 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.start.OwnCertificates;
+import dev.mainstay.server.cli.terminal.CommandFailure;
+import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.security.CertificateAuthority;
@@ -51,7 +54,7 @@ final class TokenCommand implements Callable<Integer> {
         } else if (isNew) {
             OwnCertificates.createAuthority(ConfigLoader.load(file), true);
         }
-        Cli.print(authority(file).token(JoinToken.LIFE).text());
+        Terminal.print(authority(file).token(JoinToken.LIFE).text());
         return 0;
     }
 

@@ -1,19 +1,12 @@
-/// The command line: runs a node, and starts, stops and inspects clusters of local processes. Start
-/// at [Cli].
+/// The command line. Start at [Cli]. This package has the commands that operate a cluster; the
+/// packages below it have what they share, and what starts nodes.
 ///
-/// - One node: [ServerCommand], [OwnCertificates], [DirectoryLock], [PortCheck], [JoinFiles].
-/// - Operating a cluster: [StatusCommand], [BackupCommand], [RestoreCommand], [RecoverCommand],
-///   [TokenCommand], [CertificateCommand], [SettingsCommand], [MoveInCommand].
-/// - Reading an archive: [ArchiveCommand], [ArchiveOptions], [ProgressBar].
-/// - A second site: [SiteCommand], [SiteTarget], [StandbySource].
-/// - Talking to a node: [RemoteAdmin], [ConnectionOptions], [NodeReport].
-/// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],
-///   [NewCluster], [StartOptions], [LocalJoin], [LocalRecovery], [LaunchCommand], [OsProcess].
-/// - Error messages: [CommandFailure], [UsageErrors], [ConnectionErrors], [FileErrors].
-/// - The build's training run: [WarmupCommand], [WarmupLoad], [WarmupSql]. Before it, [UnsignJars]
-///   makes all libraries fit for the class cache.
+/// - A running cluster: [StatusCommand], [BackupCommand], [TokenCommand], [CertificateCommand],
+///   [MoveInCommand].
+/// - Backups and archives: [RestoreCommand], [ArchiveCommand], [ArchiveOptions].
+/// - A second site: [SiteCommand], [SiteTarget].
 ///
-/// Runs on the main thread. It never links the node's classes: a [NodeStarter] is passed in, and a
+/// Runs on the main thread. It never links the node's classes: a `NodeStarter` is passed in, and a
 /// running node is reached only through its ports.
 @NullMarked
 package dev.mainstay.server.cli;

@@ -2,6 +2,7 @@ package dev.mainstay.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.server.cli.start.SettingsCommand;
 import dev.mainstay.server.config.NodeSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

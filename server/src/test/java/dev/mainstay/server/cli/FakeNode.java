@@ -6,6 +6,9 @@ import dev.mainstay.consensus.Role;
 import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.admin.http.StandingGateway;
 import dev.mainstay.server.backup.InitialState;
+import dev.mainstay.server.cli.start.BootstrapOptions;
+import dev.mainstay.server.cli.start.NodeStarter;
+import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
@@ -50,7 +53,7 @@ public final class FakeNode implements NodeStarter {
         return true;
     }
 
-    static void remove(Path dataDirectory) throws IOException {
+    public static void remove(Path dataDirectory) throws IOException {
         Files.createFile(dataDirectory.resolve(REMOVED));
     }
 

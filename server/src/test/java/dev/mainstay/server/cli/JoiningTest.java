@@ -11,6 +11,8 @@ import dev.mainstay.client.proto.MemberListResponse;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.MembersResponse;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.cli.remote.RemoteAdmin;
+import dev.mainstay.server.cli.start.ServerCommand;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import io.grpc.Server;

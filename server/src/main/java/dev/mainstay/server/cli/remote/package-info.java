@@ -1,0 +1,6 @@
+/// How commands talk to a running node: [RemoteAdmin] over gRPC, with [ConnectionOptions] and
+/// [ConnectionErrors]; [NodeReport] over HTTP. [MemberAddresses] says where a node listens.
+@NullMarked
+package dev.mainstay.server.cli.remote;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,8 @@
+/// What commands print.
+///
+/// - Results: [Terminal], [TextTable], [ProgressBar], [HelpCommand].
+/// - Errors: [CommandFailure], [UsageErrors], [FileErrors].
+@NullMarked
+package dev.mainstay.server.cli.terminal;
+
+import org.jspecify.annotations.NullMarked;
