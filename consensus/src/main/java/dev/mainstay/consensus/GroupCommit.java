@@ -3,6 +3,8 @@ package dev.mainstay.consensus;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,13 +50,13 @@ public final class GroupCommit implements AutoCloseable {
     /// The most entries in flight at a time. With only two, the processors would sometimes idle.
     public static final int WINDOW = 4;
 
-    private static final long GATHER_NANOS_MAX = 5_000_000;
+    private static final Duration GATHER_MAX = Duration.ofMillis(5);
 
     /// After an entry with so many commands the thread may wait longer. On a busy machine their
     /// clients need that time to come back, and entries would otherwise stay small.
     private static final int BUSY_COMMANDS_MIN = 8;
 
-    private static final long BUSY_GATHER_NANOS_MAX = 10_000_000;
+    private static final Duration BUSY_GATHER_MAX = Duration.ofMillis(10);
 
     /// How long to wait for the next command of a client that has just received its response.
     private static final long RETURN_NANOS_MAX = 1_000_000;
@@ -242,16 +244,12 @@ public final class GroupCommit implements AutoCloseable {
     private void gather() throws InterruptedException {
         lock.lock();
         try {
-            long end =
-                    System.nanoTime()
-                            + (carried < BUSY_COMMANDS_MIN
-                                    ? GATHER_NANOS_MAX
-                                    : BUSY_GATHER_NANOS_MAX);
+            var end = Deadline.in(carried < BUSY_COMMANDS_MIN ? GATHER_MAX : BUSY_GATHER_MAX);
 
             int seen = 0;
             while (queue.size() < carried && queueBytes < BATCH_BYTES_MAX && !isClosed) {
                 boolean isAnyInFlight = !inFlight.isEmpty();
-                long left = end - System.nanoTime();
+                long left = end.remainingNanos();
                 if (left <= 0 || (!isAnyInFlight && queue.size() == seen)) {
                     return;
                 }

@@ -1,19 +1,20 @@
 package dev.mainstay.consensus;
 
-import java.util.concurrent.atomic.AtomicLong;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Allows one warning a minute, so that a misbehaving remote peer cannot flood the server log.
 /// Thread-safe.
 public final class ThrottledWarnings {
 
-    private static final long EVERY_NANOS = 60_000_000_000L;
+    private static final Duration EVERY = Duration.ofSeconds(60);
 
-    private final AtomicLong last = new AtomicLong(System.nanoTime() - EVERY_NANOS);
+    private final AtomicReference<Deadline> next = new AtomicReference<>(Deadline.now());
 
     /// Returns true at most once a minute.
     public boolean isDue() {
-        long now = System.nanoTime();
-        long before = last.get();
-        return now - before >= EVERY_NANOS && last.compareAndSet(before, now);
+        var due = next.get();
+        return due.hasPassed() && next.compareAndSet(due, Deadline.in(EVERY));
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.server;
 
 import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import org.slf4j.Logger;
@@ -14,13 +15,13 @@ final class MissingMajority {
     private static final Logger LOG = LoggerFactory.getLogger(MissingMajority.class);
 
     /// Longer than a normal restart of the other members.
-    private static final long WARN_AFTER_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final Duration WARN_AFTER = Duration.ofSeconds(15);
 
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
     private final Gateway gateway;
     private final ThrottledWarnings warnings = new ThrottledWarnings();
-    private long ledAt = System.nanoTime();
+    private Deadline warningDue = Deadline.in(WARN_AFTER);
 
     MissingMajority(Gateway gateway) {
         this.gateway = gateway;
@@ -38,8 +39,8 @@ final class MissingMajority {
 
     private void warnIfMissing() throws InterruptedException {
         if (gateway.status().leader() != null) {
-            ledAt = System.nanoTime();
-        } else if (System.nanoTime() - ledAt > WARN_AFTER_NANOS && warnings.isDue()) {
+            warningDue = Deadline.in(WARN_AFTER);
+        } else if (warningDue.hasPassed() && warnings.isDue()) {
             var silent = new ArrayList<String>();
             for (var report : gateway.members().collectReports(POLL_TIMEOUT)) {
                 if (report.role().equals("down")

@@ -42,6 +42,7 @@ import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.server.trust.SharedRevocations;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -53,7 +54,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -369,10 +369,8 @@ public final class Node implements AutoCloseable {
 
     /// Refuses new connections, and waits until the pending calls are answered.
     private void drain() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
+        var deadline = Deadline.in(Duration.ofSeconds(DRAIN_SECONDS));
         grpc.drain(deadline);
-        while (gateway.waitingCalls() > 0 && System.nanoTime() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        var _ = deadline.await(Duration.ofMillis(10), () -> gateway.waitingCalls() == 0);
     }
 }

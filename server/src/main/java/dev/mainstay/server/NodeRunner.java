@@ -4,16 +4,17 @@ import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.transport.Halt;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [Node], and restarts it within the process when its site changes sides. Thread-safe.
 final class NodeRunner implements AutoCloseable {
 
     /// How long the threads of a closed node may take to notice that it is closed.
-    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration LINGER = Duration.ofSeconds(60);
 
     private final NodeConfig config;
 
@@ -21,7 +22,7 @@ final class NodeRunner implements AutoCloseable {
     private @Nullable Node node;
 
     /// Volatile: written by the thread that restarts the node.
-    private volatile long restartedNanos = System.nanoTime() - LINGER_NANOS;
+    private volatile Deadline lingersUntil = Deadline.now();
 
     NodeRunner(NodeConfig config) {
         this.config = config;
@@ -36,7 +37,7 @@ final class NodeRunner implements AutoCloseable {
 
     private synchronized void restart() {
         if (node != null) {
-            restartedNanos = System.nanoTime();
+            lingersUntil = Deadline.in(LINGER);
             close();
             try {
                 var _ = start();
@@ -48,8 +49,7 @@ final class NodeRunner implements AutoCloseable {
 
     /// Returns whether a thread has died only because the node that it worked for was just closed.
     boolean isLeftOver(Throwable failure) {
-        return System.nanoTime() - restartedNanos < LINGER_NANOS
-                && failure instanceof RejectedExecutionException;
+        return !lingersUntil.hasPassed() && failure instanceof RejectedExecutionException;
     }
 
     @Override

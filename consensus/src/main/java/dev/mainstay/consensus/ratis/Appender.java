@@ -1,7 +1,9 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -129,14 +131,12 @@ final class Appender extends LogAppenderBase {
 
     /// Sleeps until the time is over, `event` happens, or another member waits for a commit.
     private void sleep(long millis, WakeOn event) {
-        long left = TimeUnit.MILLISECONDS.toNanos(millis);
-        long end = System.nanoTime() + left;
+        var end = Deadline.in(Duration.ofMillis(millis));
         wakeOn = event;
         // The first park returns at once if the thread was woken during its last request.
         do {
-            LockSupport.parkNanos(this, left);
-            left = end - System.nanoTime();
-        } while (left > 0 && !shouldWake() && isRunning());
+            LockSupport.parkNanos(this, end.remainingNanos());
+        } while (!end.hasPassed() && !shouldWake() && isRunning());
         wakeOn = WakeOn.ANYTHING;
     }
 

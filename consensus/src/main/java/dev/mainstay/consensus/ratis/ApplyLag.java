@@ -1,6 +1,8 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.support.Deadline;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 
@@ -14,13 +16,10 @@ final class ApplyLag {
                 >= division.getRaftLog().getLastCommittedIndex();
     }
 
-    /// Polls until `isOver` is true or `nanosMax` has passed.
-    static void await(BooleanSupplier isOver, long nanosMax) throws InterruptedIOException {
-        long end = System.nanoTime() + nanosMax;
+    /// Polls until `isOver` is true or `timeout` has passed.
+    static void await(BooleanSupplier isOver, Duration timeout) throws InterruptedIOException {
         try {
-            while (!isOver.getAsBoolean() && System.nanoTime() - end < 0) {
-                Thread.sleep(1);
-            }
+            var _ = Deadline.in(timeout).await(Duration.ofMillis(1), isOver);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("stopping");

@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -48,14 +49,9 @@ final class Backlog {
 
     private void await(AppendEntriesRequestProto request) {
         long first = request.getEntries(0).getIndex();
-        long end = System.nanoTime() + AT_MOST.toNanos();
         try {
-            while (!hasRoomFrom(first)) {
-                if (System.nanoTime() - end > 0) {
-                    checkNeeded();
-                    break;
-                }
-                Thread.sleep(POLL_INTERVAL);
+            if (!Deadline.in(AT_MOST).await(POLL_INTERVAL, () -> hasRoomFrom(first))) {
+                checkNeeded();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

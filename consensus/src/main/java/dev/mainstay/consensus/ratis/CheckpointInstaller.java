@@ -5,6 +5,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -372,13 +373,11 @@ final class CheckpointInstaller implements AutoCloseable {
         private InstallRequest awaitRequest(LogPosition fetched)
                 throws IOException, InterruptedException {
             synchronized (lock) {
-                long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEPOSED_SECONDS);
+                var end = Deadline.in(Duration.ofSeconds(DEPOSED_SECONDS));
                 while (request == null) {
-                    long left = end - System.nanoTime();
-                    if (left <= 0) {
+                    if (!end.waitOn(lock)) {
                         throw new IOException("the leader has all that this member needs");
                     }
-                    TimeUnit.NANOSECONDS.timedWait(lock, left);
                 }
                 if (Thread.interrupted()) {
                     throw new InterruptedException();

@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ final class FailedFetches {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private int count;
-    private long lastNanos;
+    private Deadline rememberedUntil = Deadline.now();
     private long bytesMost;
 
     /// Records the progress of an interrupted attempt, whose files are in `incoming`.
@@ -45,7 +46,7 @@ final class FailedFetches {
 
     synchronized void add() {
         count++;
-        lastNanos = System.nanoTime();
+        rememberedUntil = Deadline.in(REMEMBERED);
     }
 
     /// Resets the count after a checkpoint was adopted.
@@ -57,7 +58,7 @@ final class FailedFetches {
     /// Returns whether the fetches make no progress, as on a full disk. It becomes false again when
     /// no attempt has failed for a while.
     synchronized boolean isFailing() {
-        return count > TOLERATED && System.nanoTime() - lastNanos < REMEMBERED.toNanos();
+        return count > TOLERATED && !rememberedUntil.hasPassed();
     }
 
     /// Returns the backoff before the next attempt.

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers.Fitness;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -123,14 +124,8 @@ final class GroupChanges {
     /// healthy voter yet.
     private boolean awaitAnswer(List<RaftPeerId> voters, Duration timeout)
             throws InterruptedException {
-        long end = System.nanoTime() + shorter(offerTimeout, timeout).toNanos();
-        while (voters.stream().noneMatch(this::isAnswering)) {
-            if (System.nanoTime() - end > 0) {
-                return false;
-            }
-            Thread.sleep(POLL_INTERVAL);
-        }
-        return true;
+        return Deadline.in(shorter(offerTimeout, timeout))
+                .await(POLL_INTERVAL, () -> voters.stream().anyMatch(this::isAnswering));
     }
 
     private static Duration shorter(Duration one, Duration other) {
@@ -140,11 +135,11 @@ final class GroupChanges {
     private void offer(RatisServer server, RaftPeerId to, Duration timeout)
             throws LogOperationException, InterruptedException {
         synchronized (offering) {
-            long began = System.nanoTime();
+            var halfTime = Deadline.in(timeout.dividedBy(2));
             try {
                 ask(server, to, timeout);
             } catch (LogOperationException e) {
-                boolean isEarly = System.nanoTime() - began < timeout.toNanos() / 2;
+                boolean isEarly = !halfTime.hasPassed();
                 boolean wasOffered = String.valueOf(e.getMessage()).contains(OFFER_FAILED);
                 if (isEarly && wasOffered && server.division().getInfo().isLeader()) {
                     // The request could not be sent. Ratis never cancels such a transfer, and would
@@ -257,14 +252,14 @@ final class GroupChanges {
             changeOne(server, null, remove, timeout);
             return;
         }
-        long deadline = System.nanoTime() + timeout.toNanos();
+        var deadline = Deadline.in(timeout);
         var old = RatisTypes.peerId(remove);
         if (old.equals(server.peerId) || awaitAnswer(List.of(old), timeout)) {
             changeOne(server, add, null, timeout);
-            changeOne(server, null, remove, until(deadline));
+            changeOne(server, null, remove, deadline.remaining());
         } else {
             changeOne(server, null, remove, timeout);
-            changeOne(server, add, null, until(deadline));
+            changeOne(server, add, null, deadline.remaining());
         }
     }
 
@@ -345,16 +340,15 @@ final class GroupChanges {
     private void awaitCaughtUp(RatisServer server, MemberId replica, Duration timeout)
             throws LogOperationException, InterruptedException {
         var committed = RatisTypes.index(server.division().getRaftLog().getLastCommittedIndex());
-        long end = System.nanoTime() + shorter(offerTimeout, timeout).toNanos();
+        var end = Deadline.in(shorter(offerTimeout, timeout));
         while (!isAnswering(RatisTypes.peerId(replica))
                 || followers.matchIndex(replica).compareTo(committed) < 0) {
-            if (System.nanoTime() - end > 0) {
+            if (!end.sleep(POLL_INTERVAL)) {
                 throw new LogOperationException(
                         Kind.NOT_CAUGHT_UP,
                         "%s has the log up to %s, and %s is committed: it cannot vote yet"
                                 .formatted(replica, followers.matchIndex(replica), committed));
             }
-            Thread.sleep(POLL_INTERVAL);
         }
     }
 
@@ -370,10 +364,6 @@ final class GroupChanges {
         server.replicas().forEach(peer -> followers.hasJoined(RatisTypes.memberId(peer.getId())));
     }
 
-    private static Duration until(long deadline) {
-        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-    }
-
     /// Waits until the responding voters are a majority even with `add` counted as absent. A new
     /// voter counts before it learns that it may vote. If it failed just then and the others could
     /// not elect without it, the group would never have a leader again.
@@ -381,17 +371,16 @@ final class GroupChanges {
             throws LogOperationException, InterruptedException {
         int present = server.voters().size();
         int needed = (present + 1) / 2 + 1;
-        long end = System.nanoTime() + offerTimeout.toNanos();
+        var end = Deadline.in(offerTimeout);
         // Ratis lets a single voter elect itself in that case.
         while (present > 1 && answering(server) < needed) {
-            if (System.nanoTime() - end > 0) {
+            if (!end.sleep(POLL_INTERVAL)) {
                 throw new LogOperationException(
                         Kind.FAILED,
                         ("cannot add %s now: %d of %d members answer, and a majority of %d is"
                                         + " needed; one that is lost must be removed first")
                                 .formatted(add.id(), answering(server), present, present + 1));
             }
-            Thread.sleep(POLL_INTERVAL);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -44,7 +45,7 @@ final class GroupGuard implements PeerRequests {
     /// this one only when it transfers snapshots itself.
     static final InstallSnapshotResult FETCH_FAILS = InstallSnapshotResult.SNAPSHOT_EXPIRED;
 
-    private static final long APPLIED_NANOS_MAX = 500_000_000;
+    private static final Duration APPLY_TIMEOUT = Duration.ofMillis(500);
 
     private final PeerRequests ratis;
     private final RaftServer.Division division;
@@ -218,7 +219,7 @@ final class GroupGuard implements PeerRequests {
             if (asked.hasLastRaftConfigurationLogEntryProto()) {
                 // The apply thread writes configurations through the same temporary file. A short
                 // wait is enough, since a member that needs a checkpoint receives no new entries.
-                ApplyLag.await(() -> ApplyLag.isNone(division), APPLIED_NANOS_MAX);
+                ApplyLag.await(() -> ApplyLag.isNone(division), APPLY_TIMEOUT);
             }
             var answer = ratis.install(asked);
             return answer.getResult() == InstallSnapshotResult.IN_PROGRESS && hooks.isFetchFailing()

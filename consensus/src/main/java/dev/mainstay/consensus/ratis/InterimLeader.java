@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.Peers.Fitness;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;
@@ -31,7 +32,7 @@ final class InterimLeader {
     /// Checks per election timeout.
     private static final int CHECKS = 10;
 
-    private static final long POLL_MILLIS = 10;
+    private static final Duration POLL = Duration.ofMillis(10);
 
     /// A successor's backlog must be smaller than the leader's by at least this factor.
     private static final int PART = 4;
@@ -45,7 +46,7 @@ final class InterimLeader {
     private final Duration electionTimeout;
 
     /// Written by the thread that offers leadership, read by proposers.
-    private volatile long offeringUntil = System.nanoTime();
+    private volatile Deadline offeringUntil = Deadline.now();
 
     /// @param fitness asks another member for its fitness; may block briefly
     InterimLeader(
@@ -60,7 +61,7 @@ final class InterimLeader {
     /// Returns whether proposals must be refused, since the successor would lack them and lose its
     /// election.
     boolean isOffering() {
-        return System.nanoTime() - offeringUntil < 0;
+        return !offeringUntil.hasPassed();
     }
 
     /// Looks for a better leader until this member is ready or no longer leads. Blocks.
@@ -108,16 +109,14 @@ final class InterimLeader {
     /// the successor's candidacy.
     private void passOn(RatisServer server, long term, RaftPeerId successor)
             throws InterruptedException {
-        offeringUntil = System.nanoTime() + electionTimeout.dividedBy(2).toNanos();
+        offeringUntil = Deadline.in(electionTimeout.dividedBy(2));
         try {
             if (isPreparing(server, term) && offer(server, successor)) {
                 LOG.info("much of the log is still to be applied here: {} is to lead", successor);
-                while (server.term() == term && isOffering()) {
-                    Thread.sleep(POLL_MILLIS);
-                }
+                var _ = offeringUntil.await(POLL, () -> server.term() != term);
             }
         } finally {
-            offeringUntil = System.nanoTime();
+            offeringUntil = Deadline.now();
         }
     }
 

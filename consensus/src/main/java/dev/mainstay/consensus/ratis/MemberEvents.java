@@ -9,8 +9,10 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicationThread;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberEvents
         implements ApplyBridge.Events, MainstayRpc.Hooks, GroupChanges.Followers, AutoCloseable {
 
-    private static final long COMMIT_AWAITED_NANOS = 20_000_000;
+    private static final Duration COMMIT_AWAITED = Duration.ofMillis(20);
 
     /// The member that owns this object. Thread-safe.
     interface Host {
@@ -80,7 +82,7 @@ final class MemberEvents
     private volatile boolean wasMember;
 
     /// Any thread writes, the appenders read.
-    private volatile long commitAwaitedNanos = System.nanoTime() - COMMIT_AWAITED_NANOS;
+    private volatile Deadline commitAwaitedUntil = Deadline.now();
 
     /// Written by the port's threads, and by those of an election.
     private volatile LeadershipOffer offer = LeadershipOffer.NONE;
@@ -271,12 +273,12 @@ final class MemberEvents
 
     @Override
     public boolean isCommitAwaited() {
-        return System.nanoTime() - commitAwaitedNanos < COMMIT_AWAITED_NANOS;
+        return !commitAwaitedUntil.hasPassed();
     }
 
     /// See [dev.mainstay.consensus.ReplicatedLog#commitAwaited].
     void commitAwaited() {
-        commitAwaitedNanos = System.nanoTime();
+        commitAwaitedUntil = Deadline.in(COMMIT_AWAITED);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.Peers;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,9 +72,9 @@ final class MemberRemoval {
     /// Asks repeatedly whether this member is still in the group. A "yes" counts only at the
     /// deadline, because the leader may apply the removal a moment later.
     private Optional<Boolean> ask(List<Member> others) {
-        long begin = System.nanoTime();
+        var deadline = Deadline.in(patience);
         var last = Optional.<Boolean>empty();
-        while (!isClosed && System.nanoTime() - begin < patience.toNanos()) {
+        while (!isClosed && !deadline.hasPassed()) {
             for (var other : others) {
                 var answer = peers.takesPart(other, identity.member());
                 if (answer.isPresent()) {

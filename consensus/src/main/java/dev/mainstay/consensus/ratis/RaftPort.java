@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class RaftPort implements RaftServerRpc {
     /// The interval of "still working" keepalives.
     private static final long WORKING_NANOS = 1_000_000_000;
 
-    private static final long VOTE_NANOS_MAX = 500_000_000;
+    private static final Duration VOTE_TIMEOUT = Duration.ofMillis(500);
     private static final long RETRY_NANOS = 100_000_000;
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int SMALL_BYTES = 1 << 16;
@@ -312,7 +313,7 @@ final class RaftPort implements RaftServerRpc {
         // Votes wait for the disk. A candidate that timed out sends its next request at once, and a
         // refusal would cost it a whole election.
         if (request instanceof RequestVoteRequestProto) {
-            ApplyLag.await(() -> !underWay.contains(asked), VOTE_NANOS_MAX);
+            ApplyLag.await(() -> !underWay.contains(asked), VOTE_TIMEOUT);
         }
         if (!underWay.add(asked)) {
             // Otherwise a peer that times out and retries could fill this member's memory.
@@ -427,7 +428,7 @@ final class RaftPort implements RaftServerRpc {
         var patience = RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).multiply(0.8);
         ApplyLag.await(
                 () -> !info.isCandidate() || ApplyLag.isNone(division),
-                patience.toLong(TimeUnit.NANOSECONDS));
+                Duration.ofNanos(patience.toLong(TimeUnit.NANOSECONDS)));
         if (!info.isCandidate()) {
             throw new IOException("this member campaigns no more");
         }

@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.ratis.GroupGuard.Known;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -62,10 +63,10 @@ class GroupGuardTest {
     void whatIsAwaited_isNotAwaitedForEver() throws Exception {
         var looks = new AtomicLong();
 
-        ApplyLag.await(() -> looks.incrementAndGet() == 3, Long.MAX_VALUE / 2);
+        ApplyLag.await(() -> looks.incrementAndGet() == 3, Duration.ofDays(1));
         assertThat(looks).hasValue(3);
 
-        ApplyLag.await(() -> false, 1_000);
+        ApplyLag.await(() -> false, Duration.ofNanos(1_000));
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class Await {
         var backoff = new Backoff(Duration.ofMillis(1), Duration.ofMillis(5));
         try {
             while (!condition.call()) {
-                if (!backoff.pause(deadline)) {
+                if (!deadline.sleep(backoff.next())) {
                     throw new AssertionError("not within " + timeout.toMillis() + " ms: " + what);
                 }
             }

@@ -178,8 +178,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 });
     }
 
-    /// Returns the requested timeout, capped at an hour so that deadlines in nanoseconds cannot
-    /// overflow.
+    /// Returns the requested timeout, capped at an hour.
     private static Duration millis(long asked, long otherwise) {
         return Duration.ofMillis(asked > 0 ? Math.min(asked, MILLIS_MAX) : otherwise);
     }

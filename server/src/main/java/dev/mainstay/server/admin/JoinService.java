@@ -9,6 +9,7 @@ import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -32,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -180,8 +182,7 @@ public final class JoinService {
             throws InterruptedException {
         var answer = new ArrayBlockingQueue<Outcome>(1);
         var use = new PutSetting(gateway.newId(), gateway.since(), setting, value, expected);
-        gateway.write(
-                use, System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), answer::add);
+        gateway.write(use, Deadline.in(Duration.ofSeconds(TIMEOUT_SECONDS)), answer::add);
         if (answer.take() instanceof Outcome.Applied(_, _, var result)) {
             return result.verdict() instanceof Verdict.Done;
         }

@@ -5,7 +5,9 @@ import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.archive.timeline.BackupManifest;
 import dev.mainstay.server.archive.timeline.BaseBackup;
 import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -24,18 +26,18 @@ final class ArchivePruner {
     private static final long PERIOD_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
     /// Files are deleted for this long at a time, so that the log is archived in between.
-    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final Duration SLICE = Duration.ofMillis(300);
 
     private final ArchiveState state;
     private final Deque<String> obsolete = new ArrayDeque<>();
-    private long dueNanos = System.nanoTime();
+    private Deadline due = Deadline.now();
 
     ArchivePruner(ArchiveState state) {
         this.state = state;
     }
 
     void runSoon() {
-        dueNanos = System.nanoTime();
+        due = Deadline.now();
     }
 
     /// Forgets what was to be deleted, because another leader may have reused it since.
@@ -46,21 +48,20 @@ final class ArchivePruner {
     /// Deletes some files if that is due, and returns whether more are left.
     boolean step(Timeline timeline, long term, ArchiveSettings settings, TransferMonitor monitor)
             throws IOException {
-        if (obsolete.isEmpty() && System.nanoTime() - dueNanos >= 0) {
+        if (obsolete.isEmpty() && due.hasPassed()) {
             long quarter = TimeUnit.NANOSECONDS.convert(settings.retention().dividedBy(4));
-            dueNanos =
-                    System.nanoTime()
-                            + Math.clamp(quarter, TimeUnit.SECONDS.toNanos(1), PERIOD_NANOS_MAX);
+            long nanos = Math.clamp(quarter, TimeUnit.SECONDS.toNanos(1), PERIOD_NANOS_MAX);
+            due = Deadline.in(Duration.ofNanos(nanos));
             findObsolete(
                     timeline,
                     ArchiveState.nowMicros() - TimeUnit.MICROSECONDS.convert(settings.retention()));
             timeline.files().deleteUnfinished(timeline.name());
         }
-        long begin = System.nanoTime();
+        var sliceEnd = Deadline.in(SLICE);
         if (!obsolete.isEmpty()) {
             state.proveLeadership(term);
         }
-        while (!obsolete.isEmpty() && System.nanoTime() - begin < SLICE_NANOS) {
+        while (!obsolete.isEmpty() && !sliceEnd.hasPassed()) {
             timeline.delete(obsolete.remove());
             monitor.transferred(0);
         }

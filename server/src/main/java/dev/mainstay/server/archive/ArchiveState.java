@@ -12,9 +12,11 @@ import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -38,7 +40,7 @@ final class ArchiveState {
     /// Each holds a restore point that is not archived yet: its LSN, a blank, and its name.
     private static final String POINT = "archive.point.";
 
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+    private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     private final Gateway gateway;
     private final SettingCache<Timelines> timelines;
@@ -154,7 +156,7 @@ final class ArchiveState {
     /// Waits until this node has every commit that was acknowledged before.
     void awaitStrict() throws IOException {
         var ready = new CompletableFuture<Readiness>();
-        gateway.whenStrict(System.nanoTime() + TIMEOUT_NANOS, ready::complete);
+        gateway.whenStrict(Deadline.in(TIMEOUT), ready::complete);
         if (!(await(ready) instanceof Readiness.Ready)) {
             throw new IOException("no leader answers");
         }
@@ -188,7 +190,7 @@ final class ArchiveState {
         var outcome = new CompletableFuture<Outcome>();
         gateway.write(
                 new PutSetting(gateway.newId(), gateway.since(), name, bytes, expected),
-                System.nanoTime() + TIMEOUT_NANOS,
+                Deadline.in(TIMEOUT),
                 outcome::complete);
         if (!(await(outcome) instanceof Outcome.Applied applied
                 && applied.result().verdict() instanceof Verdict.Done)) {
@@ -198,7 +200,7 @@ final class ArchiveState {
 
     private static <T> T await(CompletableFuture<T> result) throws IOException {
         try {
-            return result.get(2 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
+            return result.get(2 * TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");

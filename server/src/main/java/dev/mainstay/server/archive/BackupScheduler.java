@@ -6,6 +6,8 @@ import dev.mainstay.server.archive.timeline.BaseBackup;
 import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members.MemberReport;
+import dev.mainstay.support.Backoff;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -22,10 +24,10 @@ final class BackupScheduler {
 
     /// The pause after a failure, after a gap that other members may fill, and between two checks
     /// that the asked member is alive.
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /// How often the archive is listed to find lost files.
-    private static final long REVIEW_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final Duration REVIEW = Duration.ofMinutes(10);
 
     /// A member that misses this many checks in a row loses its request.
     private static final int MISSED_CHECKS_MAX = 3;
@@ -41,10 +43,10 @@ final class BackupScheduler {
     /// The newest base backup, if it is whole and the log continues from it.
     private @Nullable BaseBackup usable;
 
-    private long reviewNanos = System.nanoTime();
-    private long pausedUntilNanos = System.nanoTime();
+    private Deadline nextReview = Deadline.now();
+    private Deadline pausedUntil = Deadline.now();
     private int missedChecks;
-    private int failuresInARow;
+    private final Backoff backoff = new Backoff(PAUSE, PAUSE.multipliedBy(32));
 
     BackupScheduler(Gateway gateway, ArchiveState state, Timeline timeline, long term) {
         this.gateway = gateway;
@@ -54,8 +56,8 @@ final class BackupScheduler {
     }
 
     void reviewAfterGap() {
-        pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
-        reviewNanos = System.nanoTime();
+        pausedUntil = Deadline.in(PAUSE);
+        nextReview = Deadline.now();
     }
 
     /// Ends the pending request if its member has reported. Returns whether a base backup is new.
@@ -88,19 +90,19 @@ final class BackupScheduler {
                                                         .plus(
                                                                 "base backup",
                                                                 status.failures().problem())));
-        failuresInARow = isTaken ? 0 : failuresInARow + 1;
-        pausedUntilNanos =
-                System.nanoTime() + (isTaken ? 0 : PAUSE_NANOS << Math.min(failuresInARow - 1, 5));
+        if (isTaken) {
+            backoff.reset();
+        }
+        pausedUntil = isTaken ? Deadline.now() : Deadline.in(backoff.next());
         review(archivedIndex);
         return isTaken;
     }
 
     void requestIfDue(ArchiveSettings settings, long archivedIndex) throws IOException {
-        long now = System.nanoTime();
-        if (now - pausedUntilNanos < 0) {
+        if (!pausedUntil.hasPassed()) {
             return;
         }
-        if (now - reviewNanos >= 0) {
+        if (nextReview.hasPassed()) {
             review(archivedIndex);
         }
         var last = state.status().backup();
@@ -109,7 +111,7 @@ final class BackupScheduler {
                     ableMembers().stream()
                             .anyMatch(member -> member.toString().equals(last.member()));
             missedChecks = isAlive ? 0 : missedChecks + 1;
-            pausedUntilNanos = now + PAUSE_NANOS;
+            pausedUntil = Deadline.in(PAUSE);
             if (missedChecks >= MISSED_CHECKS_MAX) {
                 request(last, true);
             }
@@ -122,7 +124,7 @@ final class BackupScheduler {
 
     /// Finds out from the archive whether the newest state can be restored.
     private void review(long archivedIndex) throws IOException {
-        reviewNanos = System.nanoTime() + REVIEW_NANOS;
+        nextReview = Deadline.in(REVIEW);
         var windows = timeline.list().windows();
         var newest = windows.isEmpty() ? null : windows.getLast().backups().getLast();
         boolean isUsable =
@@ -172,7 +174,7 @@ final class BackupScheduler {
                 && !hasFailed
                 && gateway.membership().members().size() > 1
                 && ++missedChecks < MISSED_CHECKS_MAX) {
-            pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
+            pausedUntil = Deadline.in(PAUSE);
             return;
         }
         long request = gateway.store().position().index();

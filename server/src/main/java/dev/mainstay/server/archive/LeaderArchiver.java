@@ -6,6 +6,7 @@ import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ final class LeaderArchiver implements ArchiveTask {
     private @Nullable Connection connection;
     private int failuresInARow;
     private boolean wasFenced;
-    private long retryNanos = System.nanoTime();
+    private Deadline nextAttempt = Deadline.now();
 
     /// Set by the thread that stops the node, and completed with whether the log is archived.
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> flushRequest =
@@ -116,10 +117,10 @@ final class LeaderArchiver implements ArchiveTask {
             term = leading;
             lastSettings = settings;
             failuresInARow = 0;
-            retryNanos = System.nanoTime();
+            nextAttempt = Deadline.now();
             pruner.runSoon();
         }
-        if (term == 0 || System.nanoTime() - retryNanos < 0) {
+        if (term == 0 || !nextAttempt.hasPassed()) {
             return;
         }
         state.update(
@@ -217,10 +218,9 @@ final class LeaderArchiver implements ArchiveTask {
     }
 
     private void recordFailure(ArchiveSettings settings, Throwable failure) throws IOException {
-        long backoff = Duration.ofMillis(250L << Math.min(failuresInARow++, 6)).toNanos();
-        retryNanos =
-                System.nanoTime()
-                        + Math.min(backoff, settings.timeoutAtMost(BACKOFF_MAX).toNanos());
+        var backoff = Duration.ofMillis(250L << Math.min(failuresInARow++, 6));
+        nextAttempt =
+                Deadline.in(backoff).earlier(Deadline.in(settings.timeoutAtMost(BACKOFF_MAX)));
         // A leader that has lost its majority fails too, which is not the archive's fault.
         state.proveLeadership(term);
         var problem = ArchiveTask.describe(failure);

@@ -9,7 +9,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.service.ArchiveService;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Implements SQL's view of the archive. Thread-safe.
 final class NodeArchiveService implements ArchiveService {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
-    private static final long LISTING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration LISTING_MAX = Duration.ofSeconds(30);
 
     /// Bounds the threads that an archive that hangs can keep.
     private final Semaphore listings = new Semaphore(8);
@@ -98,7 +100,8 @@ final class NodeArchiveService implements ArchiveService {
                     }
                 });
         boolean isStarted = false;
-        for (long begin = System.nanoTime(); System.nanoTime() - begin < LISTING_NANOS_MAX; ) {
+        var deadline = Deadline.in(LISTING_MAX);
+        while (!deadline.hasPassed()) {
             Interrupts.check();
             if (!isStarted && listings.tryAcquire()) {
                 isStarted = true;

@@ -6,6 +6,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.service.Cluster.MemberDigest;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.support.Deadline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +30,10 @@ public final class DigestCheck implements Feed.Listener {
     private static final String QUESTION = "digest";
     private static final String ANSWER = "digest.";
     private static final String UNKNOWN = "unknown";
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long POLL_MILLIS = 20;
+    private static final Duration POLL = Duration.ofMillis(20);
     private static final int KEPT = 1 << 14;
 
     private final Gateway gateway;
@@ -173,16 +174,15 @@ public final class DigestCheck implements Feed.Listener {
 
     /// Starts a check now, and waits until all members have responded or the timeout has passed.
     public List<MemberDigest> checkNow(Duration timeout) throws InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
+        var end = Deadline.in(timeout);
         long checkIndex = newest();
         put(QUESTION, String.valueOf(checkIndex));
         while (true) {
             var replicas = compare(checkIndex);
             boolean isWhole = replicas.stream().allMatch(replica -> replica.digest() != null);
-            if (isWhole || System.nanoTime() - end > 0) {
+            if (isWhole || !end.sleep(POLL)) {
                 return replicas;
             }
-            Thread.sleep(POLL_MILLIS);
         }
     }
 
@@ -196,6 +196,6 @@ public final class DigestCheck implements Feed.Listener {
     private void put(String name, String value) {
         var bytes = value.getBytes(StandardCharsets.US_ASCII);
         var command = new PutSetting(gateway.newId(), gateway.since(), name, bytes, null);
-        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
+        gateway.write(command, Deadline.in(TIMEOUT), _ -> {});
     }
 }

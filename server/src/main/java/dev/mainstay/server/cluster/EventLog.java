@@ -11,12 +11,13 @@ import dev.mainstay.sql.service.Cluster.Kind;
 import dev.mainstay.sql.service.Cluster.LeaderChange;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,7 +33,7 @@ public final class EventLog {
 
     private static final String PREFIX = "event.";
     private static final int KEPT = 1_000;
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private final Gateway gateway;
@@ -287,6 +288,6 @@ public final class EventLog {
             byte @Nullable [] expected,
             Consumer<Outcome> done) {
         var command = new PutSetting(gateway.newId(), gateway.since(), name, value, expected);
-        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, done);
+        gateway.write(command, Deadline.in(TIMEOUT), done);
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.cluster;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class MemberPoll {
             Thread.ofVirtual().name("sql-members").start(answer);
             open.put(member.id().name(), answer);
         }
-        long end = System.nanoTime() + timeout.toNanos();
+        var end = Deadline.in(timeout);
         var answers = new TreeMap<String, byte[]>();
         for (var asked : open.entrySet()) {
             answers.put(asked.getKey(), await(asked.getValue(), end));
@@ -43,9 +44,9 @@ public final class MemberPoll {
         return answers;
     }
 
-    private static byte[] await(Future<byte[]> answer, long end) throws InterruptedException {
+    private static byte[] await(Future<byte[]> answer, Deadline end) throws InterruptedException {
         try {
-            return answer.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return answer.get(end.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException _) {
             return NO_ANSWER;
         }

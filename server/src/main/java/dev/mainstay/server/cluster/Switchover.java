@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.MemberStatus;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ public final class Switchover {
 
     /// The time limit of one request. A leader that is cut off never answers, and its successor
     /// must be asked before the caller's timeout is over.
-    private static final long REQUEST_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+    private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
 
     private final Supplier<MemberStatus> status;
     private final Transfer transfer;
@@ -41,10 +42,10 @@ public final class Switchover {
     /// @param target null for any member but the current leader
     public @Nullable MemberId run(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
+        var end = Deadline.in(timeout);
         MemberId old = null;
         Tenure asked = null;
-        for (long left = timeout.toNanos(); left > 0; left = end - System.nanoTime()) {
+        while (!end.hasPassed()) {
             var now = status.get();
             var leader = now.leader();
             if (leader != null) {
@@ -55,7 +56,7 @@ public final class Switchover {
                     return leader;
                 }
                 var tenure = new Tenure(leader, now.term());
-                if (!isWanted && !tenure.equals(asked) && tryTransfer(target, left)) {
+                if (!isWanted && !tenure.equals(asked) && tryTransfer(target, end.remaining())) {
                     asked = tenure;
                 }
             }
@@ -64,10 +65,10 @@ public final class Switchover {
         return null;
     }
 
-    private boolean tryTransfer(@Nullable MemberId target, long nanos)
+    private boolean tryTransfer(@Nullable MemberId target, Duration left)
             throws LogOperationException, InterruptedException {
         try {
-            transfer.to(target, Duration.ofNanos(Math.min(nanos, REQUEST_NANOS_MAX)));
+            transfer.to(target, left.compareTo(REQUEST_MAX) < 0 ? left : REQUEST_MAX);
             return true;
         } catch (LogOperationException e) {
             if (e.kind() == Kind.NOT_LEADER || e.kind() == Kind.TIMED_OUT) {

@@ -5,9 +5,11 @@ import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.server.gateway.Downstream;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.AppliedIndex;
+import dev.mainstay.support.Deadline;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -26,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class EntrySender {
 
     /// The longest silence. A downstream takes several of these for a dead upstream.
-    static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final Duration HEARTBEAT = Duration.ofMillis(250);
 
     /// An HTTP/2 window may stay full for as long as a downstream hangs. The stream then ends.
     private static final long REPORT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    private static final long REGISTER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration REGISTER = Duration.ofSeconds(1);
     private static final int BATCH_BYTES = 1 << 20;
 
     /// The parts of the node that all senders use.
@@ -57,8 +59,8 @@ final class EntrySender {
     // The sender's thread only.
     private LogIndex sent = LogIndex.NONE;
     private @Nullable SourceState sentState;
-    private long sentNanos;
-    private long registeredNanos = System.nanoTime() - REGISTER_NANOS;
+    private Deadline nextHeartbeat = Deadline.now();
+    private Deadline nextRegistration = Deadline.now();
 
     EntrySender(Host host, ServerCallStreamObserver<byte[]> batches) {
         this.host = host;
@@ -129,8 +131,8 @@ final class EntrySender {
     }
 
     private void register(List<String> site) {
-        if (!site.isEmpty() && System.nanoTime() - registeredNanos >= REGISTER_NANOS) {
-            registeredNanos = System.nanoTime();
+        if (!site.isEmpty() && nextRegistration.hasPassed()) {
+            nextRegistration = Deadline.in(REGISTER);
             host.standbys.accept(site);
         }
     }
@@ -145,7 +147,7 @@ final class EntrySender {
             return true;
         }
         boolean isChanged = !state.equals(sentState);
-        if (entries.isEmpty() && !isChanged && System.nanoTime() - sentNanos < HEARTBEAT_NANOS) {
+        if (entries.isEmpty() && !isChanged && !nextHeartbeat.hasPassed()) {
             return false;
         }
         batches.onNext(
@@ -156,7 +158,7 @@ final class EntrySender {
                                 entries)
                         .encode());
         sentState = state;
-        sentNanos = System.nanoTime();
+        nextHeartbeat = Deadline.in(HEARTBEAT);
         if (!entries.isEmpty()) {
             sent = entries.getLast().at().index();
         }
@@ -183,7 +185,7 @@ final class EntrySender {
                         wake();
                     });
         }
-        var _ = wakeUps.tryAcquire(HEARTBEAT_NANOS, TimeUnit.NANOSECONDS);
+        var _ = wakeUps.tryAcquire(HEARTBEAT.toNanos(), TimeUnit.NANOSECONDS);
         wakeUps.drainPermits();
     }
 }

@@ -9,6 +9,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
 import dev.mainstay.server.group.Timelines;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class Puller {
     private static final Logger LOG = LoggerFactory.getLogger(Puller.class);
 
     /// After this long without a heartbeat, the upstream hangs or is cut off.
-    private static final long SILENCE_NANOS = 12 * EntrySender.HEARTBEAT_NANOS;
+    private static final long SILENCE_NANOS = 12 * EntrySender.HEARTBEAT.toNanos();
 
     /// How long an upstream may be without a leader before another is sought. An election is
     /// shorter.
@@ -78,7 +79,7 @@ final class Puller {
     private volatile long archiveEndNanos = System.nanoTime();
 
     // Volatile: written by any thread.
-    private volatile long pausedUntil = System.nanoTime();
+    private volatile Deadline pausedUntil = Deadline.now();
     private volatile boolean isCopyWanted;
     private volatile boolean isStopped;
 
@@ -155,12 +156,12 @@ final class Puller {
     /// Applies nothing but a promotion for this long. On return no other entry is being applied.
     void pause(Duration time) {
         synchronized (replayer) {
-            pausedUntil = System.nanoTime() + time.toNanos();
+            pausedUntil = Deadline.in(time);
         }
     }
 
     boolean isPaused() {
-        return pausedUntil - System.nanoTime() > 0;
+        return !pausedUntil.hasPassed();
     }
 
     /// Replaces the state by a copy of the upstream's, because it has diverged.

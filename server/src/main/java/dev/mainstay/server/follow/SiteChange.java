@@ -6,6 +6,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.server.gateway.CascadingReplicas;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// promotion asks a majority, and so learns of the change.
 record SiteChange(PullParts parts) {
 
-    private static final long POLL_MILLIS = 100;
+    private static final Duration POLL = Duration.ofMillis(100);
 
     void run(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
@@ -37,17 +38,16 @@ record SiteChange(PullParts parts) {
         } catch (IOException e) {
             throw new LogOperationException(Kind.FAILED, String.valueOf(e.getMessage()));
         }
-        long deadline = System.nanoTime() + timeout.toNanos();
+        var deadline = Deadline.in(timeout);
         while (!isMajority(
                 before.without(gone::contains),
                 theirs ->
                         theirs.removed().containsAll(gone)
                                 && theirs.site().voters().containsAll(added.voters()))) {
-            if (System.nanoTime() - deadline > 0) {
+            if (!deadline.sleep(POLL)) {
                 throw new LogOperationException(
                         Kind.TIMED_OUT, "no majority of the standby's nodes has the change yet");
             }
-            Thread.sleep(POLL_MILLIS);
         }
     }
 

@@ -4,14 +4,15 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.server.follow.Puller.Choice;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
 import dev.mainstay.server.group.Timelines;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the node's upstream, and keeps the nodes of a standby cluster informed of each other.
@@ -23,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// keep each other waiting.
 final class UpstreamWatch {
 
-    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration PROBE = Duration.ofSeconds(1);
 
     /// How long an empty node waits for a better candidate to come up, since a copy is expensive.
-    private static final long FIRST_COPY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration FIRST_COPY = Duration.ofSeconds(10);
 
     private final PullParts parts;
     private final Puller puller;
-    private final long startedNanos = System.nanoTime();
-    private long probedNanos = startedNanos - PROBE_NANOS;
+    private final Deadline firstCopyDue = Deadline.in(FIRST_COPY);
+    private Deadline nextProbe = Deadline.now();
 
     /// This node's index at the previous round of probes. A better candidate must have reached it.
     private long earlierIndex = -1;
@@ -53,15 +54,14 @@ final class UpstreamWatch {
         var current = puller.choice();
         int rank = current == null ? -1 : candidates.indexOf(current.candidate());
         boolean isHealthy = rank >= 0 && puller.wasLiveRecently();
-        boolean isDue =
-                !isHealthy || puller.isPaused() || System.nanoTime() - probedNanos >= PROBE_NANOS;
+        boolean isDue = !isHealthy || puller.isPaused() || nextProbe.hasPassed();
         if (following.isStandby()) {
             exchangeSite(isDue);
         }
         if (!isDue || puller.isCopying() || followPromotion() || puller.isPaused()) {
             return;
         }
-        probedNanos = System.nanoTime();
+        nextProbe = Deadline.in(PROBE);
         long index = parts.index();
         if (isHealthy) {
             improve(candidates.subList(0, rank), index);
@@ -197,8 +197,7 @@ final class UpstreamWatch {
     }
 
     private boolean isWorthWaiting(@Nullable Probe probe) {
-        return (probe != null && probe.isCopying())
-                || System.nanoTime() - startedNanos < FIRST_COPY_NANOS;
+        return (probe != null && probe.isCopying()) || !firstCopyDue.hasPassed();
     }
 
     private void catchUp(Map<Candidate, Probe> others, long index) {

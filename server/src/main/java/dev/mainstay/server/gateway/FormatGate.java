@@ -5,11 +5,11 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.support.Deadline;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class FormatGate {
     private static final String NOTICE =
             " is the cluster's format: this build is too old for it, install a newer one";
 
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(FormatGate.class);
 
     private final Gateway gateway;
@@ -52,10 +52,9 @@ public final class FormatGate {
 
     /// Like [#allows], but first waits a limited time for a new cluster to choose its format.
     public boolean awaitAllows(Feature feature) {
-        long deadline = System.nanoTime() + 2 * TIMEOUT_NANOS;
-        while (!allows(Feature.SQL) && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        }
+        var _ =
+                Deadline.in(TIMEOUT.multipliedBy(2))
+                        .awaitUninterruptibly(Duration.ofMillis(20), () -> allows(Feature.SQL));
         return allows(feature);
     }
 
@@ -132,6 +131,6 @@ public final class FormatGate {
     private void write(String name, String value, byte @Nullable [] expected) {
         var bytes = value.getBytes(StandardCharsets.US_ASCII);
         var command = new PutSetting(gateway.newId(), gateway.since(), name, bytes, expected);
-        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
+        gateway.write(command, Deadline.in(TIMEOUT), _ -> {});
     }
 }

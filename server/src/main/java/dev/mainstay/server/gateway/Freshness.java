@@ -3,6 +3,7 @@ package dev.mainstay.server.gateway;
 import dev.mainstay.consensus.IdleAwareTimer;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.server.group.AppliedIndex;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 /// bounded read that finds it too old gets its own ([ReadBarriers#whenFresh]). Any thread.
 final class Freshness {
 
-    private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration WANTED = Duration.ofSeconds(5);
 
     private final Consumer<Consumer<ReadIndex>> readIndex;
     private final AppliedIndex applied;
@@ -30,7 +31,7 @@ final class Freshness {
     private final AtomicLong provenAt = new AtomicLong(Long.MIN_VALUE);
 
     /// Volatile: written by readers, read by the timer.
-    private volatile long wantedAt = System.nanoTime() - WANTED_NANOS;
+    private volatile Deadline wantedUntil = Deadline.now();
 
     Freshness(
             Consumer<Consumer<ReadIndex>> readIndex,
@@ -44,13 +45,13 @@ final class Freshness {
 
     /// Notes that a read uses the proof, which keeps it renewed.
     void markWanted() {
-        wantedAt = System.nanoTime();
+        wantedUntil = Deadline.in(WANTED);
         renewals.wake();
     }
 
     private boolean renewWhileWanted() {
         renew();
-        return System.nanoTime() - wantedAt < WANTED_NANOS;
+        return !wantedUntil.hasPassed();
     }
 
     /// Requests a new proof, unless a request is already in flight.

@@ -9,6 +9,7 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The interface through which this node's APIs (SQL, etcd, HTTP) read and write the replicated
 /// database.
 ///
-/// Deadlines are values of [System#nanoTime]. Callbacks run on the event loop, but a [WakeUp] may
-/// run on any thread.
+/// Callbacks run on the event loop, but a [WakeUp] may run on any thread.
 public interface Gateway {
 
     /// Returns a new transaction id of this node.
@@ -30,12 +30,12 @@ public interface Gateway {
     /// Replicates `command` through the leader, and completes when this node has applied it, so the
     /// next local read sees it. After a lost leader or a full queue, the command is retried under
     /// the same id until the deadline. `done` is called exactly once, on the event loop.
-    void write(Command command, long deadline, Consumer<Outcome> done);
+    void write(Command command, Deadline deadline, Consumer<Outcome> done);
 
     /// Like [#write], but if this member leads, `appended` also runs, on any thread, each time that
     /// the command is appended to its log; see [dev.mainstay.consensus.ReplicatedLog#proposeEarly].
     default void writeEarly(
-            Command command, long deadline, Runnable appended, Consumer<Outcome> done) {
+            Command command, Deadline deadline, Runnable appended, Consumer<Outcome> done) {
         write(command, deadline, done);
     }
 
@@ -50,10 +50,10 @@ public interface Gateway {
 
     /// Calls `ready` on the event loop once this node's store contains every write that any node
     /// acknowledged before this call. Open the view only then.
-    void whenStrict(long deadline, Consumer<Readiness> ready);
+    void whenStrict(Deadline deadline, Consumer<Readiness> ready);
 
     /// Calls `ready` on the event loop once this node's store contains `revision`.
-    void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready);
+    void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready);
 
     /// Calls `applied` once this node has applied all entries that it knows to be committed now.
     default void whenCaughtUp(WakeUp<Readiness> applied) {
@@ -122,7 +122,7 @@ public interface Gateway {
     }
 
     /// Calls `ready` on the event loop once [#stalenessMillis] is at most `millis`.
-    void whenFresh(long millis, long deadline, Consumer<Readiness> ready);
+    void whenFresh(long millis, Deadline deadline, Consumer<Readiness> ready);
 
     Leases leases();
 

@@ -18,6 +18,7 @@ import dev.mainstay.statemachine.command.Command.NodeStart;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -223,11 +224,11 @@ public final class GroupGateway implements Gateway {
     }
 
     private void writeQuietly(Command command) {
-        write(command, System.nanoTime() + settings.requestTimeout.toNanos(), _ -> {});
+        write(command, Deadline.in(settings.requestTimeout), _ -> {});
     }
 
     private void askForIncarnation(MemberId self) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        var deadline = Deadline.in(Duration.ofMinutes(1));
         write(
                 new NodeStart(ids.next(), since(), self.toString()),
                 deadline,
@@ -265,13 +266,13 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
-    public void write(Command command, long deadline, Consumer<Outcome> done) {
+    public void write(Command command, Deadline deadline, Consumer<Outcome> done) {
         pending.start(command, deadline, done);
     }
 
     @Override
     public void writeEarly(
-            Command command, long deadline, Runnable appended, Consumer<Outcome> done) {
+            Command command, Deadline deadline, Runnable appended, Consumer<Outcome> done) {
         pending.start(command, deadline, appended, done);
     }
 
@@ -290,12 +291,12 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
-    public void whenStrict(long deadline, Consumer<Readiness> ready) {
+    public void whenStrict(Deadline deadline, Consumer<Readiness> ready) {
         parts().reads.whenStrict(deadline, fence.guard(ready));
     }
 
     @Override
-    public void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready) {
+    public void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         parts().reads.whenAtRevision(revision, deadline, ready);
     }
 
@@ -310,7 +311,7 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
-    public void whenFresh(long millis, long deadline, Consumer<Readiness> ready) {
+    public void whenFresh(long millis, Deadline deadline, Consumer<Readiness> ready) {
         parts().reads.whenFresh(millis, deadline, fence.guard(ready));
     }
 

@@ -8,6 +8,7 @@ import dev.mainstay.server.gateway.LeaseClock.Reading;
 import dev.mainstay.server.group.AppliedIndex;
 import dev.mainstay.statemachine.command.Command.ExpireLease;
 import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.support.Deadline;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -49,12 +50,12 @@ public final class GroupLeases implements Leases {
     }
 
     @Override
-    public void keepAlive(long lease, long deadline, Consumer<Answer> done) {
+    public void keepAlive(long lease, Deadline deadline, Consumer<Answer> done) {
         ask(lease, true, deadline, answer -> timers.eventLoop.execute(() -> done.accept(answer)));
     }
 
     @Override
-    public void timeToLive(long lease, long deadline, Consumer<Answer> done) {
+    public void timeToLive(long lease, Deadline deadline, Consumer<Answer> done) {
         ask(lease, false, deadline, answer -> timers.eventLoop.execute(() -> done.accept(answer)));
     }
 
@@ -63,7 +64,7 @@ public final class GroupLeases implements Leases {
         return clock.soonestFirst(leases);
     }
 
-    private void ask(long lease, boolean renews, long deadline, Consumer<Answer> done) {
+    private void ask(long lease, boolean renews, Deadline deadline, Consumer<Answer> done) {
         Consumer<Answer> answered =
                 answer -> {
                     if (answer instanceof Answer.NoLeader(var reason)) {
@@ -85,8 +86,8 @@ public final class GroupLeases implements Leases {
     }
 
     private void askAgain(
-            long lease, boolean renews, long deadline, String reason, Consumer<Answer> done) {
-        if (deadline - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
+            long lease, boolean renews, Deadline deadline, String reason, Consumer<Answer> done) {
+        if (deadline.remainingNanos() < TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
             done.accept(new Answer.NoLeader(reason));
             return;
         }
@@ -99,7 +100,7 @@ public final class GroupLeases implements Leases {
 
     /// Reads or renews a lease on the leader, for a local or remote client; never forwards. `done`
     /// is called once, on any thread.
-    public void askHere(long lease, boolean renews, long deadline, Consumer<Answer> done) {
+    public void askHere(long lease, boolean renews, Deadline deadline, Consumer<Answer> done) {
         // Only a read index round that begins after the request proves that no other leader has
         // expired the lease meanwhile.
         log.readIndexHere(answer -> {
@@ -118,7 +119,7 @@ public final class GroupLeases implements Leases {
         });
     }
 
-    private void readClock(long lease, boolean renews, long deadline, Consumer<Answer> done) {
+    private void readClock(long lease, boolean renews, Deadline deadline, Consumer<Answer> done) {
         var reading = clock.read(lease, renews);
         if (reading.isEmpty()) {
             done.accept(new Answer.NoLeader("this member does not lead"));
@@ -130,7 +131,7 @@ public final class GroupLeases implements Leases {
             case Reading.Missing() -> done.accept(new Answer.NotFound());
             case Reading.Expiring() -> {
                 // The expiry may already be in the log, so wait until it is decided.
-                if (deadline - System.nanoTime() < 0) {
+                if (deadline.hasPassed()) {
                     done.accept(new Answer.NoLeader("the lease's end is being decided"));
                 } else {
                     var _ =

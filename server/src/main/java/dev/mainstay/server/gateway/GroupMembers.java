@@ -12,6 +12,7 @@ import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.PeerCalls.Report;
 import dev.mainstay.statemachine.Store;
+import dev.mainstay.support.Deadline;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,7 +206,7 @@ public final class GroupMembers implements Members {
     /// just started may not be reachable yet.
     private void requireMajorityWithout(MemberId gone)
             throws LogOperationException, InterruptedException {
-        long end = System.nanoTime() + REPORT_TIMEOUT.toNanos();
+        var end = Deadline.in(REPORT_TIMEOUT);
         while (true) {
             var voters = membership();
             var rest =
@@ -218,14 +219,13 @@ public final class GroupMembers implements Members {
             if (rest.isEmpty() || answering > rest.size() / 2) {
                 return;
             }
-            if (System.nanoTime() - end > 0) {
+            if (!end.sleep(RETRY_DELAY)) {
                 throw new LogOperationException(
                         Kind.FAILED,
                         ("cannot remove %s now: %d of the %d other members answer, which is no"
                                         + " majority")
                                 .formatted(gone, answering, rest.size()));
             }
-            Thread.sleep(RETRY_DELAY);
         }
     }
 
@@ -287,12 +287,9 @@ public final class GroupMembers implements Members {
     /// Waits until this member has applied `committed`, and so knows all committed announcements.
     private void awaitApplied(LogIndex committed, Duration timeout)
             throws LogOperationException, InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
-        while (log.status().applied().compareTo(committed) < 0) {
-            if (System.nanoTime() - end > 0) {
-                throw new LogOperationException(Kind.TIMED_OUT, "the leader is slow to apply");
-            }
-            Thread.sleep(POLL_INTERVAL);
+        if (!Deadline.in(timeout)
+                .await(POLL_INTERVAL, () -> log.status().applied().compareTo(committed) >= 0)) {
+            throw new LogOperationException(Kind.TIMED_OUT, "the leader is slow to apply");
         }
     }
 

@@ -2,9 +2,9 @@ package dev.mainstay.server.gateway;
 
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /// The limits of history that ALTER SYSTEM has set. The leader copies them from SQL's catalog into
 /// a replicated setting, so that [Retention] obeys them from a node's first moment on.
@@ -40,6 +40,6 @@ public record HistoryLimits(long seconds, long bytes) {
         }
         var value = ByteBuffer.allocate(2 * Long.BYTES).putLong(seconds).putLong(bytes).array();
         var command = new PutSetting(gateway.newId(), gateway.since(), SETTING, value, null);
-        gateway.write(command, System.nanoTime() + TimeUnit.SECONDS.toNanos(1), _ -> {});
+        gateway.write(command, Deadline.in(Duration.ofSeconds(1)), _ -> {});
     }
 }

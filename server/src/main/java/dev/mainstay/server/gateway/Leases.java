@@ -1,5 +1,6 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.support.Deadline;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -8,10 +9,10 @@ import java.util.function.Consumer;
 public interface Leases {
 
     /// Restarts the lease's time to live. `done` is called once, on the event loop.
-    void keepAlive(long lease, long deadline, Consumer<Answer> done);
+    void keepAlive(long lease, Deadline deadline, Consumer<Answer> done);
 
     /// Reads the remaining time without renewing. `done` is called once, on the event loop.
-    void timeToLive(long lease, long deadline, Consumer<Answer> done);
+    void timeToLive(long lease, Deadline deadline, Consumer<Answer> done);
 
     /// Sorts leases by deadline, as etcd lists them. Only the leader knows the deadlines; other
     /// nodes leave the order unchanged.

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +40,10 @@ final class MemberChange {
     }
 
     void run(Attempt attempt, Duration timeout) throws LogOperationException, InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        var deadline = Deadline.in(timeout);
         boolean mayBeMade = false;
         while (true) {
-            var left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+            var left = deadline.remaining();
             try {
                 attempt.ask(left);
                 return;

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,11 @@ public interface PeerCalls {
 
     /// Reads or renews a lease on the leader. `done` is called once, on any thread.
     void lease(
-            Member leader, long lease, boolean renews, long deadline, Consumer<Leases.Answer> done);
+            Member leader,
+            long lease,
+            boolean renews,
+            Deadline deadline,
+            Consumer<Leases.Answer> done);
 
     void transfer(Member leader, @Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;

@@ -7,6 +7,7 @@ import dev.mainstay.consensus.ProposalFailure.Refused;
 import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +32,7 @@ public final class PendingCommand {
     /// Null once the command is finished.
     private @Nullable List<Consumer<Outcome>> listeners;
 
-    private long deadline;
+    private Deadline deadline;
 
     /// The number of the current attempt; 0 between attempts.
     private int attempt;
@@ -55,7 +56,7 @@ public final class PendingCommand {
             byte[] command,
             Footprint footprint,
             boolean hasAnswers,
-            long deadline,
+            Deadline deadline,
             @Nullable Runnable appended,
             Consumer<Outcome> done,
             PendingCommands pending) {
@@ -88,7 +89,7 @@ public final class PendingCommand {
         }
     }
 
-    public synchronized long deadline() {
+    public synchronized Deadline deadline() {
         return deadline;
     }
 
@@ -180,16 +181,14 @@ public final class PendingCommand {
     /// Adds another client that waits for the same transaction, until `until`.
     ///
     /// @param needsAnswers whether the client needs the responses of the operations
-    synchronized Joined join(Consumer<Outcome> another, boolean needsAnswers, long until) {
+    synchronized Joined join(Consumer<Outcome> another, boolean needsAnswers, Deadline until) {
         if (listeners == null) {
             return Joined.OVER;
         }
         if (listeners.size() >= LISTENERS_MAX) {
             return Joined.TOO_MANY;
         }
-        if (until - deadline > 0) {
-            deadline = until;
-        }
+        deadline = deadline.later(until);
         if (needsAnswers && !hasAnswers) {
             // The apply thread may already have decided not to keep the responses.
             hasAnswers = true;
@@ -217,7 +216,7 @@ public final class PendingCommand {
     /// Finishes the command if its deadline has passed; otherwise, or if it was finished, returns
     /// null.
     synchronized @Nullable End endAtDeadline(long now) {
-        if (deadline - now >= 0) {
+        if (!deadline.hasPassedAt(now)) {
             return null;
         }
         return end(

@@ -13,6 +13,7 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,13 +84,16 @@ final class PendingCommands implements AwaitedTransactions {
         return commandBytes.get();
     }
 
-    void start(Command command, long deadline, Consumer<Outcome> done) {
+    void start(Command command, Deadline deadline, Consumer<Outcome> done) {
         start(command, deadline, null, done);
     }
 
     /// @param appended see [Gateway#writeEarly]
     void start(
-            Command command, long deadline, @Nullable Runnable appended, Consumer<Outcome> done) {
+            Command command,
+            Deadline deadline,
+            @Nullable Runnable appended,
+            Consumer<Outcome> done) {
         var id = command.id();
         boolean hasAnswers = command instanceof Command.KvTxn;
         var bytes = CommandCodec.encode(command);
@@ -184,7 +188,7 @@ final class PendingCommands implements AwaitedTransactions {
     /// Fails the commands whose deadline has passed.
     void expire(long now) {
         for (var call : byId.values()) {
-            if (call.deadline() - now < 0) {
+            if (call.deadline().hasPassedAt(now)) {
                 finish(call, call.endAtDeadline(now));
             }
         }

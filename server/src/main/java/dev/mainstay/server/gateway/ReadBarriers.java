@@ -4,6 +4,7 @@ import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.group.AppliedIndex;
 import dev.mainstay.server.group.GroupStateMachine;
+import dev.mainstay.support.Deadline;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,7 +39,7 @@ final class ReadBarriers {
 
     /// Gets a read index, waits until it is applied, and only then lets the read run. A state read
     /// earlier could miss a transaction that was acknowledged before this call.
-    void whenStrict(long deadline, Consumer<Readiness> ready) {
+    void whenStrict(Deadline deadline, Consumer<Readiness> ready) {
         if (ready instanceof WakeUp) {
             log.readIndexForThread(awaiting(deadline, ready));
         } else {
@@ -46,7 +47,7 @@ final class ReadBarriers {
         }
     }
 
-    private Consumer<ReadIndex> awaiting(long deadline, Consumer<Readiness> ready) {
+    private Consumer<ReadIndex> awaiting(Deadline deadline, Consumer<Readiness> ready) {
         return answer -> {
             switch (answer) {
                 case ReadIndex.Reach(var index) -> new Wait(deadline, ready).until(index.value());
@@ -55,8 +56,8 @@ final class ReadBarriers {
         };
     }
 
-    private void strictAgain(long deadline, String reason, Consumer<Readiness> ready) {
-        long left = deadline - System.nanoTime();
+    private void strictAgain(Deadline deadline, String reason, Consumer<Readiness> ready) {
+        long left = deadline.remainingNanos();
         if (isStopping.getAsBoolean() || left < TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
             threads.eventLoop().execute(() -> ready.accept(new Readiness.NoLeader(reason)));
         } else {
@@ -71,14 +72,14 @@ final class ReadBarriers {
 
     /// A read that waits for the applied index, but not longer than its deadline.
     private final class Wait implements AppliedIndex.Waiter {
-        private final long deadline;
+        private final Deadline deadline;
 
         private final boolean isWakeUp;
 
         /// Null once the wait is over.
         private final AtomicReference<@Nullable Consumer<Readiness>> ready;
 
-        Wait(long deadline, Consumer<Readiness> ready) {
+        Wait(Deadline deadline, Consumer<Readiness> ready) {
             this.deadline = deadline;
             this.ready = new AtomicReference<>(ready);
             isWakeUp = ready instanceof WakeUp;
@@ -95,7 +96,7 @@ final class ReadBarriers {
                         threads.timer()
                                 .schedule(
                                         () -> end(new Readiness.TooSlow()),
-                                        deadline - System.nanoTime(),
+                                        deadline.remainingNanos(),
                                         TimeUnit.NANOSECONDS);
             }
             applied.whenAtLeast(index, this);
@@ -134,13 +135,14 @@ final class ReadBarriers {
     }
 
     void whenCaughtUp(WakeUp<Readiness> applied) {
-        machine.appliedIndex().whenAtLeast(log.committed().value(), new Wait(0, applied));
+        machine.appliedIndex()
+                .whenAtLeast(log.committed().value(), new Wait(Deadline.now(), applied));
     }
 
-    void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready) {
+    void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         if (machine.store().position().revision() >= revision) {
             threads.eventLoop().execute(() -> ready.accept(Readiness.READY));
-        } else if (isStopping.getAsBoolean() || deadline - System.nanoTime() < 0) {
+        } else if (isStopping.getAsBoolean() || deadline.hasPassed()) {
             threads.eventLoop().execute(() -> ready.accept(new Readiness.TooSlow()));
         } else {
             var _ =
@@ -162,7 +164,7 @@ final class ReadBarriers {
         return freshness.stalenessMillis();
     }
 
-    void whenFresh(long millis, long deadline, Consumer<Readiness> ready) {
+    void whenFresh(long millis, Deadline deadline, Consumer<Readiness> ready) {
         long staleness = stalenessMillis();
         if (staleness >= 0 && staleness <= millis) {
             threads.eventLoop().execute(() -> ready.accept(Readiness.READY));

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public record SettingWrites(Gateway gateway, Duration timeout)
             throws LogOperationException, InterruptedException {
         var answer = new ArrayBlockingQueue<Outcome>(1);
         var command = new PutSetting(gateway.newId(), gateway.since(), name, value, expected);
-        gateway.write(command, System.nanoTime() + timeout.toNanos(), answer::add);
+        gateway.write(command, Deadline.in(timeout), answer::add);
         var outcome = answer.take();
         // The id may have expired on the way, if this member is far behind.
         if (outcome instanceof Outcome.Applied(_, _, var result)

@@ -10,6 +10,7 @@ import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -39,7 +40,7 @@ final class AccountStore {
 
     private final Gateway gateway;
     private final SqlUsers sql;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
     /// The accounts as last read. Any thread writes this; a lost update is harmless.
     private volatile @Nullable CachedAccounts last;
@@ -62,10 +63,10 @@ final class AccountStore {
         Accounts of(Accounts accounts) throws Rejection;
     }
 
-    AccountStore(Gateway gateway, SqlUsers sql, long timeoutNanos) {
+    AccountStore(Gateway gateway, SqlUsers sql, Duration timeout) {
         this.gateway = gateway;
         this.sql = sql;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     /// Returns this node's accounts. While auth is disabled this skips the check of SQL's roles, so
@@ -134,17 +135,17 @@ final class AccountStore {
 
     /// Like [#newest], with a shorter wait for a majority.
     Accounts newestWithin(Duration patience) throws Rejection, InterruptedException {
-        return cachedAfterStrictRead(patience.toNanos()).accounts;
+        return cachedAfterStrictRead(patience).accounts;
     }
 
     private CachedAccounts cachedAfterStrictRead() throws Rejection, InterruptedException {
-        return cachedAfterStrictRead(timeoutNanos);
+        return cachedAfterStrictRead(timeout);
     }
 
-    private CachedAccounts cachedAfterStrictRead(long waitNanos)
+    private CachedAccounts cachedAfterStrictRead(Duration patience)
             throws Rejection, InterruptedException {
         var answer = new ArrayBlockingQueue<Readiness>(1);
-        gateway.whenStrict(System.nanoTime() + waitNanos, answer::add);
+        gateway.whenStrict(Deadline.in(patience), answer::add);
         var readiness = answer.take();
         if (!(readiness instanceof Readiness.Ready)) {
             throw new Rejection(EtcdError.of(readiness));
@@ -222,7 +223,7 @@ final class AccountStore {
         var answer = new ArrayBlockingQueue<Outcome>(1);
         var command =
                 new PutSetting(gateway.newId(), gateway.since(), SETTING, encode(after), before);
-        gateway.write(command, System.nanoTime() + timeoutNanos, answer::add);
+        gateway.write(command, Deadline.in(timeout), answer::add);
         return switch (answer.take()) {
             case Outcome.Applied(_, _, var result) -> result.verdict() instanceof Verdict.Done;
             case Outcome.NotApplied(var why) -> throw new Rejection(EtcdError.of(why));

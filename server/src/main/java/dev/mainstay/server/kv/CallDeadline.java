@@ -1,26 +1,27 @@
 package dev.mainstay.server.kv;
 
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.support.Deadline;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// The deadline of a call: the client's deadline or the server's own limit, whichever is earlier.
 ///
-/// @param deadline a value of [System#nanoTime]
 /// @param isClients whether the client's deadline is the earlier one
-record CallDeadline(long deadline, boolean isClients) {
+record CallDeadline(Deadline deadline, boolean isClients) {
 
     /// Returns the deadline of the call that this thread is serving, or the server's limit outside
     /// a call.
-    static CallDeadline ofCall(long ownNanos) {
+    static CallDeadline ofCall(Duration own) {
         var clients = Context.current().getDeadline();
         if (clients != null) {
             long nanos = clients.timeRemaining(TimeUnit.NANOSECONDS);
-            if (nanos < ownNanos) {
-                return new CallDeadline(System.nanoTime() + nanos, true);
+            if (nanos < own.toNanos()) {
+                return new CallDeadline(Deadline.in(Duration.ofNanos(nanos)), true);
             }
         }
-        return new CallDeadline(System.nanoTime() + ownNanos, false);
+        return new CallDeadline(Deadline.in(own), false);
     }
 
     /// Returns the error for a read that was not ready in time. If the client's own deadline has

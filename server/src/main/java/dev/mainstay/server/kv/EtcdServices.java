@@ -38,10 +38,10 @@ public final class EtcdServices {
         this.leaderRequired = new LeaderRequired(gateway);
         this.learnerLimits = new LearnerLimits(gateway);
         this.divergence = new DivergenceGuard(gateway);
-        this.minimumLsn = new MinimumLsn(gateway, limits.requestTimeout().toNanos());
+        this.minimumLsn = new MinimumLsn(gateway, limits.requestTimeout());
         this.limits = limits;
         this.gateway = gateway;
-        this.accountStore = new AccountStore(gateway, sql, limits.requestTimeout().toNanos());
+        this.accountStore = new AccountStore(gateway, sql, limits.requestTimeout());
         var passwordChecks = new PasswordChecks(accountStore, authenticators.throttle());
         this.access = new AccessGuard(accountStore, gateway, authenticators);
         this.monitors = new AccountMonitors(accountStore, passwordChecks, authenticators);
@@ -66,8 +66,8 @@ public final class EtcdServices {
             boolean isEncrypted) {
         var headers = new ResponseHeaders(gateway);
         var timeout = limits.requestTimeout();
-        var writes = new KvWrites(gateway, timeout.toNanos());
-        var reads = new KvReads(gateway, timeout.toNanos());
+        var writes = new KvWrites(gateway, timeout);
+        var reads = new KvReads(gateway, timeout);
         var recipes = new LockRecipes(gateway, writes, reads);
         return List.of(
                 new KvService(gateway, limits, headers, writes, reads),

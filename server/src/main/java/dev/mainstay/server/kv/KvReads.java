@@ -3,7 +3,9 @@ package dev.mainstay.server.kv;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 
 /// Schedules reads. A local read starts at once, and a strict read after its read index is reached.
@@ -11,11 +13,11 @@ import java.util.concurrent.RejectedExecutionException;
 final class KvReads {
 
     private final Gateway gateway;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
-    KvReads(Gateway gateway, long timeoutNanos) {
+    KvReads(Gateway gateway, Duration timeout) {
         this.gateway = gateway;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     /// Builds a call's response from a read view.
@@ -29,7 +31,7 @@ final class KvReads {
             reading.run();
             return;
         }
-        var limit = CallDeadline.ofCall(timeoutNanos);
+        var limit = CallDeadline.ofCall(timeout);
         gateway.whenStrict(
                 limit.deadline(),
                 readiness -> {
@@ -113,7 +115,7 @@ final class KvReads {
         }
     }
 
-    long deadline() {
-        return CallDeadline.ofCall(timeoutNanos).deadline();
+    Deadline deadline() {
+        return CallDeadline.ofCall(timeout).deadline();
     }
 }

@@ -7,6 +7,8 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /// Proposes commands, and reports each as applied or as an etcd error. Any thread may call it;
@@ -14,11 +16,11 @@ import java.util.function.Consumer;
 final class KvWrites {
 
     private final Gateway gateway;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
-    KvWrites(Gateway gateway, long timeoutNanos) {
+    KvWrites(Gateway gateway, Duration timeout) {
         this.gateway = gateway;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     /// Creates the command for one attempt.
@@ -55,12 +57,12 @@ final class KvWrites {
 
     /// Proposes a command, and calls exactly one of the two callbacks once.
     void write(CommandFactory factory, Consumer<Written> written, Consumer<EtcdError> failed) {
-        attempt(factory, CallDeadline.ofCall(timeoutNanos).deadline(), written, failed);
+        attempt(factory, CallDeadline.ofCall(timeout).deadline(), written, failed);
     }
 
     private void attempt(
             CommandFactory factory,
-            long deadline,
+            Deadline deadline,
             Consumer<Written> written,
             Consumer<EtcdError> failed) {
         var command = factory.create(gateway.newId(), gateway.since());
@@ -71,7 +73,7 @@ final class KvWrites {
     private void write(
             Command command,
             CommandFactory factory,
-            long deadline,
+            Deadline deadline,
             Consumer<Written> written,
             Consumer<EtcdError> failed) {
         gateway.write(
@@ -82,7 +84,7 @@ final class KvWrites {
                         case Written done -> written.accept(done);
                         case AttemptResult.Failed(var error) -> failed.accept(error);
                         case AttemptResult.Again _ -> {
-                            if (System.nanoTime() - deadline < 0) {
+                            if (!deadline.hasPassed()) {
                                 attempt(factory, deadline, written, failed);
                             } else {
                                 failed.accept(EtcdError.TIMED_OUT);

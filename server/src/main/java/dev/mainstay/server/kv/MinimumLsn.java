@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,11 +27,11 @@ final class MinimumLsn implements ServerInterceptor {
     private static final Pattern LSN = Pattern.compile("(\\p{XDigit}{1,8})/(\\p{XDigit}{1,8})");
 
     private final Gateway gateway;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
-    MinimumLsn(Gateway gateway, long timeoutNanos) {
+    MinimumLsn(Gateway gateway, Duration timeout) {
         this.gateway = gateway;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     @Override
@@ -51,7 +52,7 @@ final class MinimumLsn implements ServerInterceptor {
         if (isApplied(lsn)) {
             return next.startCall(call, metadata);
         }
-        var limit = CallDeadline.ofCall(timeoutNanos);
+        var limit = CallDeadline.ofCall(timeout);
         var held = new Held<Q>();
         var context = Context.current();
         Consumer<Readiness> resume =

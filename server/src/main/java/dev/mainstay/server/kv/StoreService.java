@@ -47,7 +47,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
     }
 
     private CallDeadline limit() {
-        return CallDeadline.ofCall(limits.requestTimeout().toNanos());
+        return CallDeadline.ofCall(limits.requestTimeout());
     }
 
     @Override
@@ -143,7 +143,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
             var command =
                     new Command.KvTxn(
                             id, request.getSince(), txn.compares(), txn.success(), txn.failure());
-            long deadline = limit().deadline();
+            var deadline = limit().deadline();
             ReadAhead.thenPropose(
                     command,
                     gateway,

@@ -3,6 +3,7 @@ package dev.mainstay.server.movein;
 import static dev.mainstay.server.movein.Replication.seconds;
 import static dev.mainstay.server.movein.SqlConnection.literal;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,8 +56,9 @@ final class CutOver {
             List.of(source, target, snapshot).forEach(one -> one.limitWaits(options.pauseMax()));
             out.accept("Stopping the writes on the source.");
             long start = System.nanoTime();
+            var deadline = Deadline.in(options.pauseMax());
             pause.begin(tables, options.pauseMax());
-            drain(tables, start + options.pauseMax().toNanos());
+            drain(tables, deadline);
             sequences.run();
             snapshot.execute("SELECT count(*) FROM pg_database");
             pause.makePermanent();
@@ -73,7 +75,7 @@ final class CutOver {
     }
 
     /// Waits until the target has every row that the source has.
-    private void drain(List<SourceTable> tables, long deadline) {
+    private void drain(List<SourceTable> tables, Deadline deadline) {
         if (!replication.catchUpBy(deadline)) {
             throw new MoveInFailure(
                     "the target has not caught up within %s: run the command again"

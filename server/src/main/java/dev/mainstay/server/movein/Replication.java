@@ -2,6 +2,7 @@ package dev.mainstay.server.movein;
 
 import static dev.mainstay.server.movein.SqlConnection.literal;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -138,17 +139,11 @@ final class Replication {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /// Like [#catchUp()], but silent and as prompt as possible. Returns false if the deadline, of
-    /// `System.nanoTime`, has passed.
-    boolean catchUpBy(long deadline) {
+    /// Like [#catchUp()], but silent and as prompt as possible. Returns false if the deadline has
+    /// passed.
+    boolean catchUpBy(Deadline deadline) {
         var lsn = mark();
-        while (!hasApplied(lsn)) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            LockSupport.parkNanos(FAST_POLL.toNanos());
-        }
-        return true;
+        return deadline.awaitUninterruptibly(FAST_POLL, () -> hasApplied(lsn));
     }
 
     /// Returns a position behind all commits so far. The commit of the message flushes the WAL up
@@ -171,8 +166,8 @@ final class Replication {
 
     /// Waits through restarts and failovers of both sides.
     private void await(BooleanSupplier isDone, Runnable showProgress) {
-        long shownAt = System.nanoTime();
-        long healthyAt = shownAt;
+        var nextProgress = Deadline.in(PROGRESS_EVERY);
+        var errorDeadline = Deadline.in(ERROR_LASTS_MAX);
         var shownError = "";
         while (true) {
             var error = "";
@@ -181,8 +176,8 @@ final class Replication {
                     return;
                 }
                 error = subscriptionError();
-                if (System.nanoTime() - shownAt > PROGRESS_EVERY.toNanos()) {
-                    shownAt = System.nanoTime();
+                if (nextProgress.hasPassed()) {
+                    nextProgress = Deadline.in(PROGRESS_EVERY);
                     showProgress.run();
                 }
             } catch (MoveInFailure e) {
@@ -194,8 +189,8 @@ final class Replication {
                 target.close();
             }
             if (error.isEmpty()) {
-                healthyAt = System.nanoTime();
-            } else if (System.nanoTime() - healthyAt > ERROR_LASTS_MAX.toNanos()) {
+                errorDeadline = Deadline.in(ERROR_LASTS_MAX);
+            } else if (errorDeadline.hasPassed()) {
                 throw new MoveInFailure(
                         error + "\nRemove the cause and run the command again, or add --abort.");
             } else if (!error.equals(shownError)) {

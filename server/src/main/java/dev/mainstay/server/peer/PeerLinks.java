@@ -12,6 +12,7 @@ import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.PeerCalls;
 import dev.mainstay.server.gateway.PendingCommand;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -217,13 +218,12 @@ public final class PeerLinks implements Peers, PeerCalls {
 
     @Override
     public void lease(
-            Member leader, long lease, boolean renews, long deadline, Consumer<Answer> done) {
+            Member leader, long lease, boolean renews, Deadline deadline, Consumer<Answer> done) {
         var request =
                 LeaseRequest.newBuilder().setGroup(group).setLease(lease).setRenew(renews).build();
-        var timeout = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
         var leaseCall = new LeaseCall(leader.id(), done);
         leaseCalls.add(leaseCall);
-        stub(leader, timeout).lease(request, leaseCall);
+        stub(leader, deadline.remaining()).lease(request, leaseCall);
     }
 
     /// A lease request. It is cancelled when the leader changes, because the old leader may stay

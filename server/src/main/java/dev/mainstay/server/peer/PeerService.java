@@ -16,6 +16,7 @@ import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.ReadAhead;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
+import dev.mainstay.support.Deadline;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -27,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -309,7 +309,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         if (isForeign(request.getGroup(), answer)) {
             return;
         }
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+        var deadline = Deadline.in(Duration.ofSeconds(5));
         gateway.leases()
                 .askHere(
                         request.getLease(),

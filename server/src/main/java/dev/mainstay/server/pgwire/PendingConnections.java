@@ -1,9 +1,9 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// Limits the connections that have no session: those that have not logged in yet, and those that
 /// are still being told why their session has ended. Thread-safe.
@@ -13,25 +13,22 @@ import java.util.concurrent.TimeUnit;
 final class PendingConnections {
 
     private final int limit;
-    private final long graceNanos;
+    private final Duration grace;
 
-    /// When each connection was added, by [System#nanoTime], the oldest first.
-    private final Map<PgConnection, Long> pending = new LinkedHashMap<>();
+    /// When the grace period of each connection ends, the oldest first.
+    private final Map<PgConnection, Deadline> pending = new LinkedHashMap<>();
 
     /// @param grace how long a connection may stay although others wait
     PendingConnections(int limit, Duration grace) {
         this.limit = limit;
-        graceNanos = grace.toNanos();
+        this.grace = grace;
     }
 
     /// Blocks until there is room for one more connection.
     synchronized void awaitRoom() throws InterruptedException {
         while (pending.size() >= limit) {
             var oldest = pending.entrySet().iterator().next();
-            long left = graceNanos - (System.nanoTime() - oldest.getValue());
-            if (left > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, left);
-            } else {
+            if (!oldest.getValue().waitOn(this)) {
                 oldest.getKey().close();
                 pending.remove(oldest.getKey());
             }
@@ -39,7 +36,7 @@ final class PendingConnections {
     }
 
     synchronized void add(PgConnection connection) {
-        pending.put(connection, System.nanoTime());
+        pending.put(connection, Deadline.in(grace));
     }
 
     synchronized void remove(PgConnection connection) {

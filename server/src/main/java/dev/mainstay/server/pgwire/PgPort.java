@@ -12,6 +12,7 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public final class PgPort implements AutoCloseable {
     /// How long a client must stall before it may be evicted. A healthy one takes milliseconds.
     private static final long IDLE_NANOS = 5_000_000_000L;
 
-    private static final long TERMINATE_MILLIS = 3_000;
+    private static final Duration TERMINATE_TIMEOUT = Duration.ofSeconds(3);
 
     private final ServerSocket server;
     private final Sessions sessions;
@@ -342,7 +342,7 @@ public final class PgPort implements AutoCloseable {
         isDraining = true;
         closeServer();
         connections.forEach(PgConnection::endWhenIdle);
-        awaitNoConnections(timeout.toNanos());
+        awaitNoConnections(timeout);
     }
 
     private void closeServer() {
@@ -353,15 +353,11 @@ public final class PgPort implements AutoCloseable {
         }
     }
 
-    private void awaitNoConnections(long nanos) {
-        long begin = System.nanoTime();
-        while (!connections.isEmpty() && System.nanoTime() - begin < nanos) {
-            try {
-                Thread.sleep(5);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
+    private void awaitNoConnections(Duration timeout) {
+        try {
+            var _ = Deadline.in(timeout).await(Duration.ofMillis(5), connections::isEmpty);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -370,7 +366,7 @@ public final class PgPort implements AutoCloseable {
     public void close() {
         closeServer();
         sessions.terminateAll();
-        awaitNoConnections(TimeUnit.MILLISECONDS.toNanos(TERMINATE_MILLIS));
+        awaitNoConnections(TERMINATE_TIMEOUT);
         connections.forEach(PgConnection::close);
     }
 }

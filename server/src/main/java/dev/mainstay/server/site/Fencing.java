@@ -9,6 +9,7 @@ import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,7 @@ final class Fencing {
                                 standbys.setting(address),
                                 YES,
                                 null);
-                gateway.write(put, System.nanoTime() + TIMEOUT.toNanos(), _ -> {});
+                gateway.write(put, Deadline.in(TIMEOUT), _ -> {});
             }
         }
     }

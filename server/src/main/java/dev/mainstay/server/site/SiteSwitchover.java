@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.gateway.WriteFence;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 record SiteSwitchover(SiteNode node) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final long POLL_MILLIS = 10;
+    private static final Duration POLL = Duration.ofMillis(10);
 
     Map<String, String> run() throws LogOperationException, IOException, InterruptedException {
         var promotion = new Promotion(node);
@@ -55,7 +56,7 @@ record SiteSwitchover(SiteNode node) {
     private void catchUp() throws LogOperationException, InterruptedException, IOException {
         var _ = primaryLeader();
         var ready = new ArrayBlockingQueue<Readiness>(1);
-        node.gateway.whenStrict(System.nanoTime() + TIMEOUT.toNanos(), ready::add);
+        node.gateway.whenStrict(Deadline.in(TIMEOUT), ready::add);
         if (!(ready.take() instanceof Readiness.Ready)) {
             throw SiteNode.refusal(
                     "the standby has not caught up with its primary. Nothing was changed");
@@ -81,12 +82,8 @@ record SiteSwitchover(SiteNode node) {
         request.put("site", String.join(",", SiteNode.addresses(node.gateway.membership())));
         request.put("is_repeated", Boolean.toString(isRepeated));
         var _ = node.call(leader, "Fence", request, TIMEOUT);
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!node.gateway.fence().stored().equals(fence)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw SiteNode.refusal("the primary's last writes did not arrive");
-            }
-            Thread.sleep(POLL_MILLIS);
+        if (!Deadline.in(TIMEOUT).await(POLL, () -> node.gateway.fence().stored().equals(fence))) {
+            throw SiteNode.refusal("the primary's last writes did not arrive");
         }
         var best = promotion.prepare();
         if (best.fence() != fence.id()) {

@@ -5,7 +5,9 @@ import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.group.Timelines;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ public final class SiteWatch {
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// How long a promoted node waits for its fellows to pull the promotion, before it restarts.
-    private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
     private static final long POLL_MILLIS = 50;
 
@@ -107,8 +109,8 @@ public final class SiteWatch {
     private void joinPromotion() throws IOException, InterruptedException {
         var own = node.probeSelf();
         var timelines = own.state().timelines();
-        long deadline = System.nanoTime() + HAND_OVER_NANOS;
-        while (System.nanoTime() - deadline < 0
+        var deadline = Deadline.in(HAND_OVER);
+        while (!deadline.hasPassed()
                 && node.probe(SiteNode.addresses(own.founders())).values().stream()
                         .anyMatch(other ->
                                 other.isStandby()

@@ -8,6 +8,7 @@ import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.SubscriptionSession;
 import dev.mainstay.sql.subscription.SubscriptionStore.Errors;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
@@ -149,13 +150,11 @@ final class SubscriptionWorker {
             }
             long begun = System.nanoTime();
             boolean isComplete = copyTables(local);
-            long now = System.nanoTime();
-            long retryAt =
-                    now
-                            + Math.max(
-                                    STREAM_FACTOR * (now - begun),
-                                    TimeUnit.MILLISECONDS.toNanos(retryMillis()));
-            return stream(local, () -> isComplete || System.nanoTime() - retryAt < 0, isComplete);
+            var copyTime = Duration.ofNanos(System.nanoTime() - begun);
+            var retry =
+                    Deadline.in(copyTime.multipliedBy(STREAM_FACTOR))
+                            .later(Deadline.in(Duration.ofMillis(retryMillis())));
+            return stream(local, () -> isComplete || !retry.hasPassed(), isComplete);
         } catch (SqlException e) {
             return fail(local, e);
         } catch (RuntimeException | Error e) {

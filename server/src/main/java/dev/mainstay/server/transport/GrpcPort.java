@@ -2,6 +2,7 @@ package dev.mainstay.server.transport;
 
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
+import dev.mainstay.support.Deadline;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -174,9 +175,7 @@ public final class GrpcPort {
     }
 
     /// Sends GOAWAY, and answers the calls that clients sent before they received it.
-    ///
-    /// @param deadline by [System#nanoTime]
-    public void drain(long deadline) throws InterruptedException {
+    public void drain(Deadline deadline) throws InterruptedException {
         if (server != null) {
             server.shutdown();
             calls.awaitEnd(connections::count, deadline);

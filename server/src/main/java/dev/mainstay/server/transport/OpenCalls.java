@@ -1,14 +1,15 @@
 package dev.mainstay.server.transport;
 
+import dev.mainstay.support.Deadline;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ final class OpenCalls extends ServerStreamTracer.Factory {
     private static final Logger LOG = LoggerFactory.getLogger(OpenCalls.class);
 
     /// A client with an open stream is assumed to have received GOAWAY after this much silence.
-    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Duration QUIET = Duration.ofMillis(250);
 
     /// The methods of the open unary calls.
     private final Map<OneCall, String> open = new ConcurrentHashMap<>();
@@ -30,8 +31,8 @@ final class OpenCalls extends ServerStreamTracer.Factory {
     /// The number of open streams by client address; no entry for none.
     private final Map<SocketAddress, Integer> streams = new ConcurrentHashMap<>();
 
-    /// By [System#nanoTime]. Volatile: written by the event loop, and when the wait begins.
-    private volatile long lastBegun = System.nanoTime();
+    /// Volatile: written by the event loop, and when the wait begins.
+    private volatile Deadline quietFrom = Deadline.in(QUIET);
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -50,7 +51,7 @@ final class OpenCalls extends ServerStreamTracer.Factory {
             isCounted = call.getMethodDescriptor().getType() == MethodType.UNARY;
             if (isCounted) {
                 open.put(this, call.getMethodDescriptor().getFullMethodName());
-                lastBegun = System.nanoTime();
+                quietFrom = Deadline.in(QUIET);
                 return;
             }
             client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
@@ -74,12 +75,9 @@ final class OpenCalls extends ServerStreamTracer.Factory {
     /// stays open, so only its silence shows that it is done.
     ///
     /// @param connections counts the open connections
-    /// @param deadline by [System#nanoTime]
-    void awaitEnd(IntSupplier connections, long deadline) throws InterruptedException {
-        lastBegun = System.nanoTime();
-        while (System.nanoTime() - deadline < 0 && isBusy(connections.getAsInt())) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+    void awaitEnd(IntSupplier connections, Deadline deadline) throws InterruptedException {
+        quietFrom = Deadline.in(QUIET);
+        var _ = deadline.await(Duration.ofMillis(10), () -> !isBusy(connections.getAsInt()));
         if (!open.isEmpty()) {
             LOG.warn(
                     "stops without answering these calls: {}",
@@ -93,6 +91,6 @@ final class OpenCalls extends ServerStreamTracer.Factory {
     private boolean isBusy(int connections) {
         return !open.isEmpty()
                 || connections > streams.size()
-                || (connections > 0 && System.nanoTime() - lastBegun < QUIET_NANOS);
+                || (connections > 0 && !quietFrom.hasPassed());
     }
 }

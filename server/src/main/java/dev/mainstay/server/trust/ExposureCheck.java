@@ -6,7 +6,8 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
-import java.util.concurrent.TimeUnit;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ public final class ExposureCheck {
     private static final String GUARDED = "security.guarded";
 
     private static final byte[] YES = {'1'};
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Whether this start creates the cluster.
     private final boolean isFounder;
@@ -59,7 +60,7 @@ public final class ExposureCheck {
         }
         if (!isSettled) {
             var command = new PutSetting(gateway.newId(), gateway.since(), GUARDED, YES, null);
-            gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
+            gateway.write(command, Deadline.in(TIMEOUT), _ -> {});
         }
     }
 }

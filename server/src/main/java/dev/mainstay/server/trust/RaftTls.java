@@ -8,17 +8,18 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.support.Deadline;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocket;
@@ -38,7 +39,7 @@ public final class RaftTls implements PeerEncryption {
     private static final String ALL = "raft.tls";
     private static final String MEMBER = "raft.tls.member.";
     private static final byte[] YES = {'1'};
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int HANDSHAKE = 0x16;
     private static final X509Certificate[] NO_CHAIN = {};
 
@@ -184,6 +185,6 @@ public final class RaftTls implements PeerEncryption {
 
     private static void write(Gateway gateway, String name) {
         var command = new PutSetting(gateway.newId(), gateway.since(), name, YES, null);
-        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
+        gateway.write(command, Deadline.in(TIMEOUT), _ -> {});
     }
 }

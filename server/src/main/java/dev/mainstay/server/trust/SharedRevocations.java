@@ -6,13 +6,14 @@ import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.RevokedFolder;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ public final class SharedRevocations {
     private static final Logger LOG = LoggerFactory.getLogger(SharedRevocations.class);
 
     private static final String PREFIX = "security.revoked.";
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Path directory;
     private final RevokedFolder folder;
@@ -73,7 +74,7 @@ public final class SharedRevocations {
                     new PutSetting(gateway.newId(), gateway.since(), PREFIX + name, list, null);
             gateway.write(
                     command,
-                    System.nanoTime() + TIMEOUT_NANOS,
+                    Deadline.in(TIMEOUT),
                     outcome -> {
                         if (outcome instanceof Outcome.Applied) {
                             Audit.change(null, "this node's folder", "Revoke " + name);

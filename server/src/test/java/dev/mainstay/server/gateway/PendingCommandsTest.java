@@ -17,9 +17,10 @@ import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class PendingCommandsTest {
 
     private static final LogPosition AT = new LogPosition(2, new LogIndex(10));
     private static final Verdict COMMITTED = new Verdict.Committed(7, true);
-    private static final long LATER = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+    private static final Deadline LATER = Deadline.in(Duration.ofHours(1));
 
     private record Sent(PendingCommand call, int attempt) {
 
@@ -164,11 +165,11 @@ class PendingCommandsTest {
 
     @Test
     void atItsDeadline_aCallThatWasOnlyRefused_isRefused_andOneUnderWay_isUnknown() {
-        long deadline = System.nanoTime();
+        var deadline = Deadline.now();
         pending.start(put(1, 1), deadline, told::add);
         pending.start(put(2, 1), deadline, told::add);
         sent.getFirst().lost(new Refused(Reason.NOT_LEADER, null));
-        pending.expire(deadline + 1);
+        pending.expire(deadline.nanoTime() + 1);
         runLoop();
 
         assertThat(told)
@@ -235,15 +236,15 @@ class PendingCommandsTest {
     @Test
     void atItsDeadline_aCallLeaves_andMakesRoom_alsoWhileThereIsNoLeader() {
         pending.routeBy((_, _) -> false);
-        long soon = System.nanoTime();
+        var soon = Deadline.now();
         pending.start(put(1, 33 << 20), soon, told::add);
-        pending.expire(soon + 1);
+        pending.expire(soon.nanoTime() + 1);
         pending.start(put(2, 33 << 20), LATER, told::add);
         runLoop();
 
         assertThat(told).containsExactly(new NotApplied(new Refused(Reason.NOT_LEADER, null)));
         assertThat(pending.size()).isEqualTo(1);
-        pending.expire(LATER + 1);
+        pending.expire(LATER.nanoTime() + 1);
         pending.retry();
         assertThat(pending.size()).isZero();
         assertThat(pending.hasParked()).isFalse();
@@ -252,10 +253,10 @@ class PendingCommandsTest {
     /// The event loop may be busy, so time passes between the verdict and its delivery.
     @Test
     void aCallThatIsToBeRefused_isAttemptedNoMore() {
-        long soon = System.nanoTime();
+        var soon = Deadline.now();
         pending.start(put(1, 1), soon, told::add);
         sent.getFirst().lost(new Refused(Reason.NOT_LEADER, null));
-        pending.expire(soon + 1);
+        pending.expire(soon.nanoTime() + 1);
         pending.retry();
         runLoop();
 
@@ -265,10 +266,10 @@ class PendingCommandsTest {
 
     @Test
     void whoJoinsACall_isToldTheSame_andWaitsUntilItsOwnDeadline() {
-        long soon = System.nanoTime();
+        var soon = Deadline.now();
         pending.start(put(1, 1), soon, told::add);
         pending.start(put(1, 1), LATER, told::add);
-        pending.expire(soon + 1);
+        pending.expire(soon.nanoTime() + 1);
         runLoop();
         assertThat(told).isEmpty();
 

@@ -15,6 +15,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.support.Deadline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -36,8 +37,8 @@ final class Client {
         this.gateway = gateway;
     }
 
-    static long in(Duration time) {
-        return System.nanoTime() + time.toNanos();
+    static Deadline in(Duration time) {
+        return Deadline.in(time);
     }
 
     /// An id as the SDK makes them.

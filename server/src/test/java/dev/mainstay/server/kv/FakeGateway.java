@@ -24,6 +24,7 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
+import dev.mainstay.support.Deadline;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -130,8 +131,8 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
     }
 
     @Override
-    public void write(Command command, long until, Consumer<Outcome> done) {
-        deadline = until;
+    public void write(Command command, Deadline until, Consumer<Outcome> done) {
+        deadline = until.nanoTime();
         Fate fate;
         synchronized (fates) {
             fate = fates.poll();
@@ -184,20 +185,20 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
     }
 
     @Override
-    public void whenStrict(long until, Consumer<Readiness> ready) {
-        deadline = until;
+    public void whenStrict(Deadline until, Consumer<Readiness> ready) {
+        deadline = until.nanoTime();
         readIndexes.incrementAndGet();
         catchingUp.run();
         eventLoop.execute(() -> ready.accept(readiness));
     }
 
     @Override
-    public void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready) {
+    public void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         whenStrict(deadline, ready);
     }
 
     @Override
-    public void whenFresh(long millis, long deadline, Consumer<Readiness> ready) {
+    public void whenFresh(long millis, Deadline deadline, Consumer<Readiness> ready) {
         whenStrict(deadline, ready);
     }
 
@@ -263,12 +264,12 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
     }
 
     @Override
-    public void keepAlive(long lease, long deadline, Consumer<Answer> done) {
+    public void keepAlive(long lease, Deadline deadline, Consumer<Answer> done) {
         look(lease, 0, done);
     }
 
     @Override
-    public void timeToLive(long lease, long deadline, Consumer<Answer> done) {
+    public void timeToLive(long lease, Deadline deadline, Consumer<Answer> done) {
         look(lease, secondsPassed, done);
     }
 

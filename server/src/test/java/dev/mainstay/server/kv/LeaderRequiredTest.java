@@ -16,10 +16,12 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.support.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -126,7 +128,7 @@ class LeaderRequiredTest {
                         put,
                         List.of(),
                         List.of()),
-                System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
+                Deadline.in(Duration.ofMinutes(1)),
                 done::complete);
         done.join();
     }

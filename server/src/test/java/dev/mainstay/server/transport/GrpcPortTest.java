@@ -7,6 +7,7 @@ import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.Deadline;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -20,6 +21,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -78,7 +80,7 @@ class GrpcPortTest {
             HealthGrpc.newStub(channel).check(question, unary);
             silent.calls.acquire(2);
 
-            port.drain(System.nanoTime());
+            port.drain(Deadline.now());
             port.close();
 
             assertThat(stream.status.get(60, TimeUnit.SECONDS)).isEqualTo(Code.UNAVAILABLE);
@@ -114,7 +116,7 @@ class GrpcPortTest {
                             .check(HealthCheckRequest.getDefaultInstance());
             var stop =
                     new FutureTask<>(() -> {
-                        port.drain(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+                        port.drain(Deadline.in(Duration.ofMinutes(1)));
                         port.close();
                         return true;
                     });

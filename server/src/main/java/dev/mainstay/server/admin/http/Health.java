@@ -4,6 +4,7 @@ import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +94,7 @@ final class Health {
 
     private boolean provesToLead() {
         var answer = new CompletableFuture<Readiness>();
-        gateway.whenStrict(System.nanoTime() + PROOF.toNanos(), answer::complete);
+        gateway.whenStrict(Deadline.in(PROOF), answer::complete);
         try {
             var readiness = answer.get(2 * PROOF.toMillis(), TimeUnit.MILLISECONDS);
             // A timeout while applying is a proof too. But the read index may have come from

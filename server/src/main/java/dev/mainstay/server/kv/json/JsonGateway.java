@@ -8,6 +8,7 @@ import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Privilege;
 import dev.mainstay.server.security.ThrottledAudit;
+import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -235,7 +236,7 @@ public final class JsonGateway {
             probe.unhealthy("RAFT NO LEADER");
         } else {
             gateway.whenStrict(
-                    System.nanoTime() + HEALTH_TIMEOUT.toNanos(),
+                    Deadline.in(HEALTH_TIMEOUT),
                     readiness -> probe.reply.loop().execute(() -> probe.answer(readiness)));
         }
     }

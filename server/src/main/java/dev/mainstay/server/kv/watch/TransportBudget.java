@@ -1,5 +1,6 @@
 package dev.mainstay.server.kv.watch;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,12 +93,11 @@ final class TransportBudget {
 
     /// A reservation.
     ///
-    /// @param until the deadline for the client to read it (`System.nanoTime`)
-    private record Held(long bytes, long until) {}
+    /// @param until the deadline for the client to read it
+    private record Held(long bytes, Deadline until) {}
 
     private Held held(long bytes) {
-        long nanos = patience.toNanos() + bytes * 1_000_000_000 / SLOWEST;
-        return new Held(bytes, System.nanoTime() + nanos);
+        return new Held(bytes, Deadline.in(patience.plusNanos(bytes * 1_000_000_000 / SLOWEST)));
     }
 
     private final class Lane {
@@ -173,10 +173,9 @@ final class TransportBudget {
             if (waiting.isEmpty()) {
                 return;
             }
-            long now = System.nanoTime();
             var stalled = new ArrayList<WatchSender>();
             holders.forEach((sender, held) -> {
-                if (now - held.until() >= 0) {
+                if (held.until().hasPassed()) {
                     stalled.add(sender);
                 }
             });

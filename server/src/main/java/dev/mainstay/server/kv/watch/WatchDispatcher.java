@@ -8,7 +8,9 @@ import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import dev.mainstay.statemachine.feed.RevisionChanges;
+import dev.mainstay.support.Deadline;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +32,7 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
 
     private static final long BATCH_BYTES = 256 << 10;
     private static final String STOPPED = "etcdserver: server stopped";
-    private static final long STOP_NANOS_MAX = 5_000_000_000L;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Gateway gateway;
     private final Feed feed;
@@ -143,8 +145,8 @@ final class WatchDispatcher implements Runnable, Feed.Listener, CatchUp.Host {
             end(stream, unavailable(STOPPED));
         }
         catchUp.stop();
-        long deadline = System.nanoTime() + STOP_NANOS_MAX;
-        while (catchUp.isReading() && System.nanoTime() - deadline < 0) {
+        var deadline = Deadline.in(STOP_TIMEOUT);
+        while (catchUp.isReading() && !deadline.hasPassed()) {
             runInbox();
             LockSupport.parkNanos(this, 1_000_000);
         }

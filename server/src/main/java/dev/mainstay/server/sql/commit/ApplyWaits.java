@@ -6,33 +6,31 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.util.concurrent.locks.LockSupport;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 
 /// Blocks a session until this node has applied the log up to some point. Thread-safe.
 final class ApplyWaits {
-    private static final long POLL_NANOS = 1_000_000;
+    private static final Duration POLL = Duration.ofMillis(1);
 
     private final Gateway gateway;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
-    ApplyWaits(Gateway gateway, long timeoutNanos) {
+    ApplyWaits(Gateway gateway, Duration timeout) {
         this.gateway = gateway;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     void awaitPosition(long lsn) {
         if (Long.compareUnsigned(lsn(), lsn) >= 0) {
             return;
         }
-        long deadline = System.nanoTime() + timeoutNanos;
-        while (Long.compareUnsigned(lsn(), lsn) < 0) {
-            if (deadline - System.nanoTime() < 0) {
-                throw new SqlException(
-                                SqlState.QUERY_CANCELED,
-                                "timed out while waiting for target LSN " + formatLsn(lsn))
-                        .withDetail("This node has replayed up to " + formatLsn(lsn()) + ".");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
+        if (!Deadline.in(timeout)
+                .awaitUninterruptibly(POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
+            throw new SqlException(
+                            SqlState.QUERY_CANCELED,
+                            "timed out while waiting for target LSN " + formatLsn(lsn))
+                    .withDetail("This node has replayed up to " + formatLsn(lsn()) + ".");
         }
     }
 
@@ -45,12 +43,9 @@ final class ApplyWaits {
     }
 
     void awaitRevision(long revision) {
-        long began = System.nanoTime();
-        while (gateway.store().position().revision() < revision) {
-            if (System.nanoTime() - began > timeoutNanos) {
-                throw unavailable("this node lags behind its leader");
-            }
-            PollBackoff.pause(began);
+        if (!Deadline.in(timeout)
+                .awaitRoundTrip(() -> gateway.store().position().revision() >= revision)) {
+            throw unavailable("this node lags behind its leader");
         }
     }
 

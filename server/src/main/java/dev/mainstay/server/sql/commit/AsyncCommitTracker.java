@@ -10,15 +10,16 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Verdict;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class AsyncCommitTracker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AsyncCommitTracker.class);
-    private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
 
     private final Gateway gateway;
     private final AsyncCommitFiles files;
@@ -71,7 +72,7 @@ public final class AsyncCommitTracker implements AutoCloseable {
     @Nullable Outcome write(
             Commit command,
             Author author,
-            long deadline,
+            Deadline deadline,
             BooleanSupplier isSameTerm,
             Consumer<TransactionStatus> onDecided)
             throws InterruptedException {
@@ -161,7 +162,7 @@ public final class AsyncCommitTracker implements AutoCloseable {
             var command = pending.asyncCommit.command();
             gateway.write(
                     new VoidTxn(command.id(), command.since()),
-                    System.nanoTime() + ASK_NANOS,
+                    Deadline.in(ASK_TIMEOUT),
                     outcome -> decide(asked, outcome));
         }
     }
@@ -189,7 +190,7 @@ public final class AsyncCommitTracker implements AutoCloseable {
 
     private boolean isStored(Command command) throws InterruptedException {
         var answer = new ArrayBlockingQueue<Outcome>(1);
-        gateway.write(command, System.nanoTime() + ASK_NANOS, answer::add);
+        gateway.write(command, Deadline.in(ASK_TIMEOUT), answer::add);
         return answer.take() instanceof Outcome.Applied(_, _, var result)
                 && result.verdict() instanceof Verdict.Done;
     }

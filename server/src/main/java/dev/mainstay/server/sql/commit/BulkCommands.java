@@ -4,6 +4,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Verdict;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -26,7 +27,7 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
 
     private final Gateway gateway;
     private final LongConsumer pacing;
-    private final long timeoutNanos;
+    private final Duration timeout;
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
     /// The highest revision in a verdict so far, or 0.
@@ -38,17 +39,17 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     private record InFlight(RetriedCommand command, Consumer<Verdict> check) {}
 
     /// @param pacing waits until the members can take so many bytes
-    BulkCommands(Gateway gateway, LongConsumer pacing, long timeoutNanos) {
+    BulkCommands(Gateway gateway, LongConsumer pacing, Duration timeout) {
         this.gateway = gateway;
         this.pacing = pacing;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     @Override
     public void send(Command command, long bytes, Consumer<Verdict> check) {
         awaitAllBut(isYielding() ? 0 : IN_FLIGHT_MAX - 1);
         pacing.accept(bytes);
-        inFlight.add(new InFlight(new RetriedCommand(gateway, command, timeoutNanos), check));
+        inFlight.add(new InFlight(new RetriedCommand(gateway, command, timeout), check));
     }
 
     @Override

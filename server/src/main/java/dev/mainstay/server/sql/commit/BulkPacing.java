@@ -8,6 +8,8 @@ import dev.mainstay.server.sql.remote.MemberProgress;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,13 +26,13 @@ final class BulkPacing {
     private static final double NANOS_PER_MEGABYTE = 1e9;
 
     private static final double PRESSURE_MAX = 1.5;
-    private static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration LAG_MAX = Duration.ofSeconds(5);
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REPORT_MILLIS = 1_500;
 
     private final Gateway gateway;
     private final LeaderLink link;
-    private final long timeoutNanos;
+    private final Duration timeout;
     private final Map<MemberId, MemberProgress> reports = new ConcurrentHashMap<>();
 
     /// The members to which a request for a report is on its way.
@@ -40,28 +42,32 @@ final class BulkPacing {
     /// sessions that wait.
     private volatile long earlierIndex = -1;
 
-    /// @param timeoutNanos how long a command waits for a leader
-    BulkPacing(Gateway gateway, LeaderLink link, long timeoutNanos) {
+    /// @param timeout how long a command waits for a leader
+    BulkPacing(Gateway gateway, LeaderLink link, Duration timeout) {
         this.gateway = gateway;
         this.link = link;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     /// Opens a paced pipeline for the commands of one load or one large transaction.
     BulkCommands open() {
-        return new BulkCommands(gateway, this::await, timeoutNanos);
+        return new BulkCommands(gateway, this::await, timeout);
     }
 
     /// Waits until the members can take a command of this size. Obeys [Interrupts].
     void await(long bytes) {
         long index = earlierIndex;
         earlierIndex = gateway.store().position().index();
+        var _ =
+                Deadline.in(LAG_MAX)
+                        .awaitRoundTrip(() -> {
+                            if (hasMajorityApplied(index)) {
+                                return true;
+                            }
+                            Interrupts.check();
+                            return false;
+                        });
         long began = System.nanoTime();
-        while (!hasMajorityApplied(index) && System.nanoTime() - began < LAG_NANOS_MAX) {
-            Interrupts.check();
-            PollBackoff.pause(began);
-        }
-        began = System.nanoTime();
         // The pause ends early if the pressure falls meanwhile.
         for (long left = pauseNanos(pressure(), bytes); left > 0; ) {
             Interrupts.check();

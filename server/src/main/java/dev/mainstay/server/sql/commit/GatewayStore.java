@@ -31,9 +31,9 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +41,18 @@ import org.jspecify.annotations.Nullable;
 /// Implements SQL's blocking [ReplicatedStore] on top of the asynchronous [Gateway].
 public final class GatewayStore implements ReplicatedStore {
 
-    private static final long RETRY_NANOS = 5_000_000;
+    private static final Duration POLL = Duration.ofMillis(5);
 
     /// Half of libpq's shortest `connect_timeout`.
-    private static final long ADMISSION_NANOS = 1_000_000_000;
+    private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final long CATCH_UP_NANOS = 500_000_000;
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
 
     private static final long IMPORT_MILLIS = 3_000;
 
     private final Gateway gateway;
     private final FormatGate formats;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
     private final CommitTimes times = new CommitTimes();
 
@@ -81,11 +81,11 @@ public final class GatewayStore implements ReplicatedStore {
         leaderViews = new LeaderViews(gateway, link, this::awaitLeader);
         this.gateway = gateway;
         this.formats = formats;
-        this.timeoutNanos = timeout.toNanos();
+        this.timeout = timeout;
         recovery = new LockRecovery(gateway, formats, link);
-        pacing = new BulkPacing(gateway, link, timeoutNanos);
-        intents = new IntentCommands(gateway, pacing::await, timeoutNanos);
-        applyWaits = new ApplyWaits(gateway, timeoutNanos);
+        pacing = new BulkPacing(gateway, link, timeout);
+        intents = new IntentCommands(gateway, pacing::await, timeout);
+        applyWaits = new ApplyWaits(gateway, timeout);
         link.attach(recovery::nodeStatus);
     }
 
@@ -148,7 +148,7 @@ public final class GatewayStore implements ReplicatedStore {
             return;
         }
         try {
-            await(ready -> gateway.whenStrict(System.nanoTime() + CATCH_UP_NANOS, ready));
+            await(ready -> gateway.whenStrict(Deadline.in(CATCH_UP_TIMEOUT), ready));
         } catch (SqlException _) {
             // The caller uses this node's current state.
         }
@@ -215,18 +215,15 @@ public final class GatewayStore implements ReplicatedStore {
         if (gateway.isStarting()
                 && !gateway.status().isLeader()
                 && gateway.membership().voters().size() != 1) {
-            awaitStart(System.nanoTime() + ADMISSION_NANOS);
+            awaitStart(Deadline.in(ADMISSION_TIMEOUT));
         }
     }
 
-    private void awaitStart(long deadline) {
-        while (gateway.isStarting()) {
-            if (deadline - System.nanoTime() < 0) {
-                throw new SqlException(
-                                SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
-                        .withDetail("This node has not caught up with the others yet.");
-            }
-            LockSupport.parkNanos(RETRY_NANOS);
+    private void awaitStart(Deadline deadline) {
+        if (!deadline.awaitUninterruptibly(POLL, () -> !gateway.isStarting())) {
+            throw new SqlException(
+                            SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
+                    .withDetail("This node has not caught up with the others yet.");
         }
     }
 
@@ -254,16 +251,15 @@ public final class GatewayStore implements ReplicatedStore {
     /// incarnation number, with which its ids begin.
     @Override
     public long newId() {
-        long deadline = deadline();
+        var deadline = deadline();
         for (var id = gateway.newId(); ; id = gateway.newId()) {
             if (id.isNodeGenerated()) {
                 return id.low();
             }
             CommitVerdicts.requireWritable(gateway);
-            if (deadline - System.nanoTime() < 0) {
+            if (!deadline.park(POLL)) {
                 throw unavailable("this node has just started");
             }
-            LockSupport.parkNanos(RETRY_NANOS);
         }
     }
 
@@ -337,7 +333,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     /// Waits until a leader is known. Throws [LockOwner.LostException] if it is this node.
     private Member awaitLeader() {
-        long deadline = deadline();
+        var deadline = deadline();
         while (true) {
             if (term() != 0) {
                 throw new LockOwner.LostException();
@@ -352,10 +348,9 @@ public final class GatewayStore implements ReplicatedStore {
                 }
             }
             checkNotCutOff();
-            if (deadline - System.nanoTime() < 0) {
+            if (!deadline.park(POLL)) {
                 throw unavailable("no leader is known");
             }
-            LockSupport.parkNanos(RETRY_NANOS);
         }
     }
 
@@ -403,7 +398,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public CommitResult commit(Effects effects) {
-        var command = new RetriedCommand(gateway, stage(effects), timeoutNanos);
+        var command = new RetriedCommand(gateway, stage(effects), timeout);
         return InternalCommits.run(() -> answer(effects.id(), command.await()));
     }
 
@@ -466,22 +461,18 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public void awaitFormat() {
-        long deadline = deadline();
-        while (!allows(Feature.SQL)) {
-            if (deadline - System.nanoTime() < 0) {
-                throw unavailable("a member of the cluster runs an older version, without SQL");
-            }
-            LockSupport.parkNanos(RETRY_NANOS);
+        if (!deadline().awaitUninterruptibly(POLL, () -> allows(Feature.SQL))) {
+            throw unavailable("a member of the cluster runs an older version, without SQL");
         }
     }
 
-    private long deadline() {
-        return System.nanoTime() + timeoutNanos;
+    private Deadline deadline() {
+        return Deadline.in(timeout);
     }
 
-    private long deadline(Effects effects) {
+    private Deadline deadline(Effects effects) {
         long millis = effects.timeoutMillis();
-        return millis == 0 ? deadline() : System.nanoTime() + Duration.ofMillis(millis).toNanos();
+        return millis == 0 ? deadline() : Deadline.in(Duration.ofMillis(millis));
     }
 
     private interface Answers<T> {

@@ -12,6 +12,8 @@ import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +52,7 @@ final class IntentCommands {
 
     private final Gateway gateway;
     private final LongConsumer pacing;
-    private final long timeoutNanos;
+    private final Duration timeout;
     private final Semaphore turn = new Semaphore(1, true);
     private final AtomicBoolean isFolding = new AtomicBoolean();
 
@@ -61,10 +63,10 @@ final class IntentCommands {
     private record Progress(int parts, long nanos) {}
 
     /// @param pacing waits until the members can take so many bytes
-    IntentCommands(Gateway gateway, LongConsumer pacing, long timeoutNanos) {
+    IntentCommands(Gateway gateway, LongConsumer pacing, Duration timeout) {
         this.gateway = gateway;
         this.pacing = pacing;
-        this.timeoutNanos = timeoutNanos;
+        this.timeout = timeout;
     }
 
     /// See `ReplicatedStore.stageIntents`.
@@ -80,7 +82,7 @@ final class IntentCommands {
 
     void discard(long txn) {
         var command = new DiscardIntents(gateway.newId(), gateway.since(), txn);
-        gateway.write(command, System.nanoTime() + timeoutNanos, _ -> {});
+        gateway.write(command, Deadline.in(timeout), _ -> {});
     }
 
     /// On the leader, folds what is committed and discards what is abandoned. Called by one thread
@@ -149,7 +151,7 @@ final class IntentCommands {
             pacing.accept(bytes);
             long revision = gateway.since();
             long began = System.nanoTime();
-            var outcome = new RetriedCommand(gateway, command.get(), timeoutNanos).await();
+            var outcome = new RetriedCommand(gateway, command.get(), timeout).await();
             if (gateway.since() != revision) {
                 // Others are writing, and get the log to themselves for a while.
                 LockSupport.parkNanos(Math.min((System.nanoTime() - began) / 2, YIELD_NANOS_MAX));

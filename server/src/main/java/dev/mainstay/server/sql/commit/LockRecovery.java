@@ -7,9 +7,10 @@ import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 
 /// Moves SQL locks to a new leader. The leader asks each member to reclaim the locks of its
 /// sessions ([#askOthers]), and the member first waits until it knows that leader ([#awaitTerm]).
@@ -75,14 +76,13 @@ final class LockRecovery {
     /// Waits a limited time until this member knows the leader of `term`, and then retires its lock
     /// stream of an older term. Runs on a member that the new leader has asked to reclaim.
     void awaitTerm(long term) {
-        long began = System.nanoTime();
-        while (System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(RECLAIM_MILLIS)) {
-            var now = gateway.status();
-            if (now.term() > term || (now.term() == term && now.leader() != null)) {
-                break;
-            }
-            PollBackoff.pause(began);
-        }
+        var _ =
+                Deadline.in(Duration.ofMillis(RECLAIM_MILLIS))
+                        .awaitRoundTrip(() -> {
+                            var now = gateway.status();
+                            return now.term() > term
+                                    || (now.term() == term && now.leader() != null);
+                        });
         link.followLeader();
     }
 

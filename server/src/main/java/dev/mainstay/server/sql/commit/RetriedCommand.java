@@ -7,6 +7,8 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -14,21 +16,23 @@ import java.util.concurrent.locks.LockSupport;
 /// again under the same id, as long as a leader is known. The state machine executes the id once.
 /// Belongs to the thread that created it.
 final class RetriedCommand {
-    private static final long TOTAL_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+    private static final Duration TOTAL_MAX = Duration.ofMinutes(5);
     private static final long FULL_QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Gateway gateway;
     private final Command command;
-    private final long timeoutNanos;
-    private final long began = System.nanoTime();
+    private final Duration timeout;
+    private final Deadline firstDeadline;
+    private final Deadline lastDeadline = Deadline.in(TOTAL_MAX);
     private BlockingReply<Outcome> reply = new BlockingReply<>();
 
     /// Proposes the command, without waiting.
-    RetriedCommand(Gateway gateway, Command command, long timeoutNanos) {
+    RetriedCommand(Gateway gateway, Command command, Duration timeout) {
         this.gateway = gateway;
         this.command = command;
-        this.timeoutNanos = timeoutNanos;
-        gateway.write(command, began + timeoutNanos, reply);
+        this.timeout = timeout;
+        firstDeadline = Deadline.in(timeout);
+        gateway.write(command, firstDeadline, reply);
     }
 
     /// Waits for the last outcome. A refusal after an attempt in doubt is reported as unknown.
@@ -48,7 +52,7 @@ final class RetriedCommand {
             }
             LockSupport.parkNanos(FULL_QUEUE_NANOS);
             reply = new BlockingReply<>();
-            gateway.write(command, System.nanoTime() + timeoutNanos, reply);
+            gateway.write(command, Deadline.in(timeout), reply);
         }
     }
 
@@ -65,7 +69,7 @@ final class RetriedCommand {
             case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT ->
                     gateway.status().leader() != null
                             && !gateway.isCutOff()
-                            && System.nanoTime() - began < TOTAL_NANOS_MAX;
+                            && !lastDeadline.hasPassed();
         };
     }
 
@@ -82,7 +86,7 @@ final class RetriedCommand {
     /// Lets the client end the wait, but only after the first timeout, so that a command's outcome
     /// is known whenever the cluster works normally.
     private void checkInterrupts() {
-        if (System.nanoTime() - began > timeoutNanos) {
+        if (firstDeadline.hasPassed()) {
             Interrupts.check();
         }
     }

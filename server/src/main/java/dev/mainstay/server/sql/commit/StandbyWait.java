@@ -9,13 +9,14 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.ReplayControl;
 import dev.mainstay.sql.txn.SyncStandbyRule;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
@@ -24,8 +25,8 @@ import java.util.function.BooleanSupplier;
 final class StandbyWait {
 
     private static final long CHECK_MILLIS = 20;
-    private static final long POLL_NANOS = 300_000;
-    private static final long REPLY_DELAY_NANOS_MAX = 500_000_000;
+    private static final Duration POLL = Duration.ofNanos(300_000);
+    private static final Duration REPLY_DELAY_MAX = Duration.ofMillis(500);
 
     /// After this long `FIRST` moves on to the next name, because the connection to a member that
     /// hangs or is cut off does not break. Well above the time for which a member delays its reply.
@@ -69,14 +70,13 @@ final class StandbyWait {
     /// entries known to be committed count as flushed: beyond them a former leader may have
     /// different entries.
     private static MemberProgress localProgress(Gateway gateway, long flushed, long applied) {
-        long end = System.nanoTime() + REPLY_DELAY_NANOS_MAX;
+        var end = Deadline.in(REPLY_DELAY_MAX);
         while (true) {
             var now = localProgress(gateway);
             boolean isReached = now.flushed() >= flushed && now.applied() >= applied;
-            if (isReached || System.nanoTime() - end >= 0) {
+            if (isReached || !end.park(POLL)) {
                 return now;
             }
-            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

@@ -5,13 +5,14 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// event loop.
 public final class LeaderLink implements AutoCloseable {
 
-    private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration RENEWAL = Duration.ofMillis(500);
     private static final long BLOCKERS_MILLIS = 1_000;
 
     private final long group;
@@ -37,7 +38,7 @@ public final class LeaderLink implements AutoCloseable {
     /// Guarded by `this`, like the next field.
     private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, false, false);
 
-    private long renewedNanos;
+    private Deadline nextRenewal = Deadline.now();
 
     /// This node's view of the cluster at one moment.
     ///
@@ -73,8 +74,8 @@ public final class LeaderLink implements AutoCloseable {
         var now = status.get();
         if (now.term != current.term()) {
             current.retire();
-        } else if (now.areLocksFenced && System.nanoTime() - renewedNanos > RENEWAL_NANOS) {
-            renewedNanos = System.nanoTime();
+        } else if (now.areLocksFenced && nextRenewal.hasPassed()) {
+            nextRenewal = Deadline.in(RENEWAL);
             current.renewLease(now.revision, false);
         }
     }

@@ -16,6 +16,7 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.Position;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +173,7 @@ public final class StandingGateway implements Gateway, Members {
     }
 
     @Override
-    public void write(Command command, long deadline, Consumer<Outcome> done) {
+    public void write(Command command, Deadline deadline, Consumer<Outcome> done) {
         done.accept(writes.apply(command));
     }
 
@@ -187,12 +188,12 @@ public final class StandingGateway implements Gateway, Members {
     }
 
     @Override
-    public void whenStrict(long deadline, Consumer<Readiness> ready) {
+    public void whenStrict(Deadline deadline, Consumer<Readiness> ready) {
         ready.accept(isCutOff ? new Readiness.NoLeader("cut off") : Readiness.READY);
     }
 
     @Override
-    public void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready) {
+    public void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         throw notAsked();
     }
 
@@ -202,7 +203,7 @@ public final class StandingGateway implements Gateway, Members {
     }
 
     @Override
-    public void whenFresh(long millis, long deadline, Consumer<Readiness> ready) {
+    public void whenFresh(long millis, Deadline deadline, Consumer<Readiness> ready) {
         throw notAsked();
     }
 

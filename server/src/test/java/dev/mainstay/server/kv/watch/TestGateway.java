@@ -14,6 +14,7 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.support.Deadline;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -80,7 +81,7 @@ public final class TestGateway implements Gateway, AutoCloseable {
     }
 
     @Override
-    public void whenStrict(long deadline, Consumer<Readiness> ready) {
+    public void whenStrict(Deadline deadline, Consumer<Readiness> ready) {
         eventLoop.execute(() -> ready.accept(readiness));
     }
 
@@ -100,12 +101,12 @@ public final class TestGateway implements Gateway, AutoCloseable {
     }
 
     @Override
-    public void write(Command command, long deadline, Consumer<Outcome> done) {
+    public void write(Command command, Deadline deadline, Consumer<Outcome> done) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready) {
+    public void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         throw new UnsupportedOperationException();
     }
 
@@ -125,7 +126,7 @@ public final class TestGateway implements Gateway, AutoCloseable {
     }
 
     @Override
-    public void whenFresh(long millis, long deadline, Consumer<Readiness> ready) {
+    public void whenFresh(long millis, Deadline deadline, Consumer<Readiness> ready) {
         throw new UnsupportedOperationException();
     }
 

@@ -17,6 +17,7 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ class BulkCommandsTest {
 
     BulkCommandsTest() {
         gateway.answerWrites(this::answer);
-        bulk = new BulkCommands(gateway, paced::add, 1);
+        bulk = new BulkCommands(gateway, paced::add, Duration.ofNanos(1));
     }
 
     private Outcome answer(Command command) {

@@ -12,13 +12,14 @@ import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.support.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class IntentCommandsTest {
-    private static final long TIMEOUT = TimeUnit.DAYS.toNanos(1);
+    private static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final FakeGateway gateway = new FakeGateway();
     private final IntentCommands intents = new IntentCommands(gateway, _ -> {}, TIMEOUT);
