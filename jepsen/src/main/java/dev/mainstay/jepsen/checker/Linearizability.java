@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.checker;
 import dev.mainstay.jepsen.checker.Model.Call;
 import dev.mainstay.jepsen.history.Op;
 import dev.mainstay.jepsen.history.RunHistory;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,7 +79,7 @@ public final class Linearizability implements Checker {
     }
 
     private List<Part> judge(Map<Object, List<Call>> calls) {
-        long deadline = System.nanoTime() + atMost.toNanos();
+        var deadline = Deadline.in(atMost);
         try (var threads = Executors.newFixedThreadPool(THREADS)) {
             List<Future<Part>> parts = new ArrayList<>();
             calls.forEach((part, its) ->
@@ -96,7 +97,7 @@ public final class Linearizability implements Checker {
         }
     }
 
-    private Part judge(Object part, List<Call> calls, long deadline) {
+    private Part judge(Object part, List<Call> calls, Deadline deadline) {
         return new Part(
                 part, calls, new LinearizationSearch(calls, model.initial(), deadline).run());
     }
@@ -135,7 +136,7 @@ public final class Linearizability implements Checker {
         for (var call : calls) {
             lines.add(line(call));
         }
-        var deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+        var deadline = Deadline.in(Duration.ofSeconds(1));
         var search = new LinearizationSearch(calls, model.initial(), deadline).keepingLongest();
         var _ = search.run();
         var longest = search.longest().stream().map(model::describe).toList();

@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.checker;
 import dev.mainstay.jepsen.checker.Model.Call;
 import dev.mainstay.jepsen.checker.Model.Step;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.support.Deadline;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -34,7 +35,7 @@ final class LinearizationSearch {
     private final List<Call> calls;
     private final int count;
     private final int initial;
-    private final long deadlineNanos;
+    private final Deadline deadline;
     // A circular linked list through HEAD. Entries 1..count are the calls' starts, and the rest are
     // their ends.
     private final int[] next;
@@ -59,11 +60,11 @@ final class LinearizationSearch {
     private int[] longest = new int[0];
     private boolean keepsLongest;
 
-    LinearizationSearch(List<Call> calls, int initial, long deadlineNanos) {
+    LinearizationSearch(List<Call> calls, int initial, Deadline deadline) {
         this.calls = calls;
         this.count = calls.size();
         this.initial = initial;
-        this.deadlineNanos = deadlineNanos;
+        this.deadline = deadline;
         next = new int[2 * count + 1];
         previous = new int[2 * count + 1];
         steps = new Step[count];
@@ -144,7 +145,7 @@ final class LinearizationSearch {
         placeObservations(state);
         int entry = next[HEAD];
         for (long tries = 1; unplacedEnds > 0; tries++) {
-            if (tries % TRIES_PER_LOOK_AT_CLOCK == 0 && System.nanoTime() - deadlineNanos > 0) {
+            if (tries % TRIES_PER_LOOK_AT_CLOCK == 0 && deadline.hasPassed()) {
                 return Result.OVERDUE;
             }
             if (entry == HEAD || entry > count) {

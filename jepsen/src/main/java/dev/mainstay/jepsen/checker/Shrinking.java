@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.checker.Model.Call;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +21,7 @@ final class Shrinking {
     private static final Duration PER_SEARCH = Duration.ofMillis(500);
 
     private final Model model;
-    private final long deadlineNanos = System.nanoTime() + AT_MOST.toNanos();
+    private final Deadline deadline = Deadline.in(AT_MOST);
     private List<Call> calls;
 
     Shrinking(Model model, List<Call> calls) {
@@ -115,11 +116,11 @@ final class Shrinking {
     }
 
     private boolean isInTime() {
-        return System.nanoTime() - deadlineNanos < 0;
+        return !deadline.hasPassed();
     }
 
     private boolean isImpossible(List<Call> some) {
-        var deadline = System.nanoTime() + PER_SEARCH.toNanos();
+        var deadline = Deadline.in(PER_SEARCH);
         return new LinearizationSearch(some, model.initial(), deadline).run()
                 == LinearizationSearch.Result.IMPOSSIBLE;
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.cluster;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -13,12 +14,11 @@ public final class Await {
 
     /// Returns once `condition` holds; [Overdue] after `atMost`.
     public static void until(String what, Duration atMost, BooleanSupplier condition) {
-        var deadline = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new Overdue(what, atMost);
-            }
-            nap();
+        try {
+            await(what, atMost, Deadline.in(atMost), condition);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting", e);
         }
     }
 
@@ -35,14 +35,16 @@ public final class Await {
     /// Like [#until], but defers an interrupt until the wait is over. For steps that must not be
     /// left half done.
     public static void patiently(String what, Duration atMost, BooleanSupplier condition) {
-        var deadline = System.nanoTime() + atMost.toNanos();
+        var deadline = Deadline.in(atMost);
         var isInterrupted = false;
         try {
-            while (!condition.getAsBoolean()) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new Overdue(what, atMost);
+            while (true) {
+                try {
+                    await(what, atMost, deadline, condition);
+                    return;
+                } catch (InterruptedException _) {
+                    isInterrupted = true;
                 }
-                isInterrupted |= isInterruptedNap();
             }
         } finally {
             if (isInterrupted) {
@@ -51,21 +53,11 @@ public final class Await {
         }
     }
 
-    private static boolean isInterruptedNap() {
-        try {
-            Thread.sleep(LOOK_EVERY);
-            return false;
-        } catch (InterruptedException _) {
-            return true;
-        }
-    }
-
-    private static void nap() {
-        try {
-            Thread.sleep(LOOK_EVERY);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting", e);
+    private static void await(
+            String what, Duration atMost, Deadline deadline, BooleanSupplier condition)
+            throws InterruptedException {
+        if (!deadline.await(LOOK_EVERY, condition)) {
+            throw new Overdue(what, atMost);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.history;
 
+import dev.mainstay.support.Deadline;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -7,8 +8,8 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// Appends a run's events to its history file, as the listener of a [Recorder].
 ///
 /// It is called under the recorder's lock, and closed by the thread that ends the run. A crash of
-/// the suite loses at most [#FLUSH_EVENTS] events, or those of [#FLUSH_NANOS].
+/// the suite loses at most [#FLUSH_EVENTS] events, or those of [#FLUSH_INTERVAL].
 public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
 
     private static final int FLUSH_EVENTS = 256;
-    private static final long FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration FLUSH_INTERVAL = Duration.ofMillis(500);
 
     /// A finished file larger than this is compressed.
     private static final long PLAIN_BYTES_MAX = 64L << 20;
@@ -35,7 +36,7 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
     private long nextIndex;
     private long lastNanos;
     private int unflushed;
-    private long flushedAt = System.nanoTime();
+    private Deadline nextFlush = Deadline.in(FLUSH_INTERVAL);
     private boolean isClosed;
     private @Nullable IOException broken;
 
@@ -59,7 +60,7 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
             if (!isClosed && broken == null) {
                 write(event);
                 remember(event);
-                if (++unflushed >= FLUSH_EVENTS || System.nanoTime() - flushedAt > FLUSH_NANOS) {
+                if (++unflushed >= FLUSH_EVENTS || nextFlush.hasPassed()) {
                     flush();
                 }
             }
@@ -95,7 +96,7 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
     private void flush() throws IOException {
         out.flush();
         unflushed = 0;
-        flushedAt = System.nanoTime();
+        nextFlush = Deadline.in(FLUSH_INTERVAL);
     }
 
     /// Completes every open call with an `info`, and packs a large file.

@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.nemesis;
 
 import dev.mainstay.jepsen.cluster.ArchiveFolder;
 import dev.mainstay.jepsen.cluster.NodeSql;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ final class ArchiveOutages {
     private static final String FAMILY = "archive";
     // The time limit for evidence. Only a leader with a majority counts a failure.
     private static final Duration FIRST_FAILURE = Duration.ofSeconds(60);
-    private static final long LOOK_EVERY_MILLIS = 500;
+    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
     private static final long LASTS_MILLIS_MAX = 8_000;
 
     private ArchiveOutages() {}
@@ -59,10 +60,9 @@ final class ArchiveOutages {
             Arena arena, ArchiveFolder archive, long before, BackgroundFault.Stop stop)
             throws IOException, InterruptedException {
         try {
-            var deadline = System.nanoTime() + FIRST_FAILURE.toNanos();
+            var deadline = Deadline.in(FIRST_FAILURE);
             var seen = before;
-            while (seen <= before && System.nanoTime() - deadline < 0) {
-                Thread.sleep(LOOK_EVERY_MILLIS);
+            while (seen <= before && deadline.sleep(LOOK_EVERY)) {
                 seen = failures(arena);
             }
             stop.await(LASTS_MILLIS_MAX);

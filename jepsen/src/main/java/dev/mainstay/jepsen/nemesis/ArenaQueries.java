@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.nemesis;
 
 import dev.mainstay.jepsen.cluster.NodeStatus;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -117,13 +118,6 @@ final class ArenaQueries {
 
     /// Polls the condition, and returns true if it held in time.
     static boolean await(Duration atMost, BooleanSupplier condition) throws InterruptedException {
-        var deadline = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            Thread.sleep(LOOK_EVERY);
-        }
-        return true;
+        return Deadline.in(atMost).await(LOOK_EVERY, condition);
     }
 }

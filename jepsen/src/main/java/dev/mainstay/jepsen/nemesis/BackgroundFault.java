@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.nemesis;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -53,12 +54,12 @@ final class BackgroundFault<T> {
     /// does not, because only the work would restart a node that it has stopped.
     T end(Duration atMost) throws IOException {
         stop.asked.countDown();
-        var deadline = System.nanoTime() + atMost.toNanos();
+        var deadline = Deadline.in(atMost);
         var isInterrupted = false;
         try {
             while (true) {
                 try {
-                    return task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    return task.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
                 } catch (InterruptedException _) {
                     isInterrupted = true;
                 }

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.nemesis;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -116,8 +117,8 @@ final class ClockFaults {
                 stop.await(STROBE_EVERY_MILLIS);
             }
             // Another fault may have kept the node down until now.
-            long end = System.nanoTime() + LOOK.toNanos();
-            while (seen == 0 && System.nanoTime() - end < 0) {
+            var end = Deadline.in(LOOK);
+            while (seen == 0 && !end.hasPassed()) {
                 seen += flipOnce(clocks, node, offset) ? 1 : 0;
             }
             return seen;

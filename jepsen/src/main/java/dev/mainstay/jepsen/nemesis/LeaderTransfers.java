@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.nemesis;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -44,11 +45,11 @@ final class LeaderTransfers {
     private static int transfers(Arena arena, RandomGenerator random, BackgroundFault.Stop stop)
             throws IOException, InterruptedException {
         var granted = 0;
-        var deadline = System.nanoTime() + FIRST.toNanos();
+        var deadline = Deadline.in(FIRST);
         // A transfer to a partitioned node takes seconds to fail, so the next attempt picks another
         // node.
         var refused = -1;
-        while (!stop.isAsked() || (granted == 0 && System.nanoTime() - deadline < 0)) {
+        while (!stop.isAsked() || (granted == 0 && !deadline.hasPassed())) {
             var target = target(arena, refused, random);
             if (target >= 0 && arena.transfer(target)) {
                 granted++;

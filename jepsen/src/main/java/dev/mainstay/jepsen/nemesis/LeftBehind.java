@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.nemesis;
 
 import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.NodeStatus;
+import dev.mainstay.support.Deadline;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,9 +112,9 @@ final class LeftBehind {
     /// Writes until every running voter has purged the entries that `away` needs after `last`.
     /// Returns the first index of their logs.
     private static long push(Arena arena, int away, long last) throws IOException {
-        var deadline = System.nanoTime() + PURGE.toNanos();
+        var deadline = Deadline.in(PURGE);
         while (firstIndex(arena, away) <= last + 1) {
-            if (System.nanoTime() - deadline > 0) {
+            if (deadline.hasPassed()) {
                 throw new IOException(
                         "the log is not purged: it begins at %d"
                                 .formatted(firstIndex(arena, away)));

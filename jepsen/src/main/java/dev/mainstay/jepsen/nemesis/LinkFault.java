@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.nemesis;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -66,9 +67,9 @@ final class LinkFault implements Fault {
 
     @Override
     public Evidence heal() throws IOException, InterruptedException {
-        var deadline = System.nanoTime() + FIRST_TRACE.toNanos();
+        var deadline = Deadline.in(FIRST_TRACE);
         try {
-            while (count() == 0 && System.nanoTime() - deadline < 0) {
+            while (count() == 0 && !deadline.hasPassed()) {
                 Thread.sleep(20);
             }
         } finally {

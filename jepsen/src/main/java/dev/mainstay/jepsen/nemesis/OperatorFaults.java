@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.nemesis;
 
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.NodeStatus;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,10 +101,9 @@ final class OperatorFaults {
 
     /// Polls for the node's member id, because a new, busy node may not respond at first.
     private static long awaitMember(Arena arena, int node) throws InterruptedException {
-        var deadline = System.nanoTime() + ONE_NODE.toNanos();
+        var deadline = Deadline.in(ONE_NODE);
         var member = member(arena, node);
-        while (member == 0 && System.nanoTime() - deadline < 0) {
-            Thread.sleep(LOOK_EVERY);
+        while (member == 0 && deadline.sleep(LOOK_EVERY)) {
             member = member(arena, node);
         }
         return member;

@@ -10,6 +10,7 @@ import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.nemesis.Disks;
 import dev.mainstay.jepsen.nemesis.Links;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +75,7 @@ final class ExternalCluster implements Arena {
 
     @Override
     public List<Integer> awaitServing(Duration atMost) throws InterruptedException {
-        var deadline = System.nanoTime() + atMost.toNanos();
+        var deadline = Deadline.in(atMost);
         while (true) {
             var silent = new ArrayList<Integer>();
             for (var node = 0; node < size(); node++) {
@@ -82,10 +83,9 @@ final class ExternalCluster implements Arena {
                     silent.add(node);
                 }
             }
-            if (silent.isEmpty() || System.nanoTime() - deadline > 0) {
+            if (silent.isEmpty() || !deadline.sleep(LOOK_EVERY)) {
                 return silent;
             }
-            Thread.sleep(LOOK_EVERY);
         }
     }
 

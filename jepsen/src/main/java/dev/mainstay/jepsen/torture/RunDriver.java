@@ -7,9 +7,9 @@ import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.FaultSchedule;
 import dev.mainstay.jepsen.workload.Workload;
 import dev.mainstay.jepsen.workload.WorkloadTarget;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -257,10 +257,9 @@ final class RunDriver {
                             .name("finish-" + workload.name())
                             .start(() -> finish(workload, site)));
         }
-        long deadline = System.nanoTime() + task.timing().finish().toNanos();
+        var deadline = Deadline.in(task.timing().finish());
         for (var thread : threads) {
-            long left = Math.max(1, deadline - System.nanoTime());
-            if (!thread.join(Duration.ofNanos(left))) {
+            if (!thread.join(deadline.remaining())) {
                 findings.workers(List.of(thread.getName() + " took too long"));
                 thread.interrupt();
                 thread.join();

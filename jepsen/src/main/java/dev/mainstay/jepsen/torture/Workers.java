@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.workload.Worker;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,9 @@ final class Workers {
     /// worker problems since the start.
     List<String> stop(Duration patience) throws InterruptedException {
         stop.countDown();
-        long deadline = System.nanoTime() + patience.toNanos();
+        var deadline = Deadline.in(patience);
         for (var thread : threads) {
-            thread.join(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+            thread.join(deadline.remaining());
         }
         for (var thread : threads) {
             // The cluster is healed and every call has a time limit, so the step must end.

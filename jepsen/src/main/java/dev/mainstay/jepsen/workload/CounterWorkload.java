@@ -22,6 +22,7 @@ import dev.mainstay.jepsen.checker.CounterChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+import dev.mainstay.support.Deadline;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -344,9 +345,9 @@ final class CounterWorkload implements Workload {
 
         /// Learns all outcomes, then reads all counters.
         void finish() throws InterruptedException {
-            var deadline = System.nanoTime() + RESOLVING.toNanos();
+            var deadline = Deadline.in(RESOLVING);
             var addition = unknown.pollFirst();
-            while (addition != null && System.nanoTime() - deadline < 0) {
+            while (addition != null && !deadline.hasPassed()) {
                 resolve(addition);
                 addition = unknown.pollFirst();
             }

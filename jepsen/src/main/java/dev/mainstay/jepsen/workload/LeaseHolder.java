@@ -7,6 +7,7 @@ import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveResponse;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+import dev.mainstay.support.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -50,8 +51,8 @@ final class LeaseHolder {
     private long lease;
     private int renewalsLeft;
     private long ttlSeconds;
-    private long renewAt;
-    private long giveUpAt;
+    private Deadline renewAt = Deadline.now();
+    private Deadline giveUpAt = Deadline.now();
 
     LeaseHolder(WorkloadScope scope, int who, AtomicLong leases) {
         this.scope = scope;
@@ -115,7 +116,7 @@ final class LeaseHolder {
     }
 
     private void renewedNow() {
-        renewAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds) / 3;
+        renewAt = Deadline.in(Duration.ofSeconds(ttlSeconds).dividedBy(3));
     }
 
     private void attach() throws InterruptedException {
@@ -130,7 +131,7 @@ final class LeaseHolder {
     }
 
     private void live() throws InterruptedException {
-        if (System.nanoTime() - renewAt < 0) {
+        if (!renewAt.hasPassed()) {
             var _ = readKey();
         } else if (renewalsLeft > 0) {
             renewalsLeft--;
@@ -140,13 +141,13 @@ final class LeaseHolder {
             if (random.nextInt(100) < REVOKES_PERCENT) {
                 revoke();
             }
-            giveUpAt = System.nanoTime() + PATIENCE.toNanos();
+            giveUpAt = Deadline.in(PATIENCE);
             phase = Phase.ENDING;
         }
     }
 
     private void awaitEnd() throws InterruptedException {
-        if (!readKey() || System.nanoTime() - giveUpAt > 0) {
+        if (!readKey() || giveUpAt.hasPassed()) {
             phase = Phase.NONE;
         }
     }

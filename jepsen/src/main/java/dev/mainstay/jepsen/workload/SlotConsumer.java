@@ -4,6 +4,7 @@ import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+import dev.mainstay.support.Deadline;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -54,7 +55,7 @@ final class SlotConsumer implements Worker {
             PgOutputReader reader,
             CallMetadata about,
             long start,
-            long endNanos) {}
+            Deadline end) {}
 
     /// @param name the name of the publication, and the prefix of the slots' names
     SlotConsumer(WorkloadScope scope, GroupTables tables, String name) {
@@ -80,7 +81,7 @@ final class SlotConsumer implements Worker {
         }
         try {
             receive(stream);
-            if (System.nanoTime() - stream.endNanos > 0) {
+            if (stream.end.hasPassed()) {
                 // Half of the streams end with CopyDone, the others as a crashed client's would.
                 if (random.nextBoolean()) {
                     stream.messages.close();
@@ -175,7 +176,7 @@ final class SlotConsumer implements Worker {
                             .withStatusInterval(0, TimeUnit.SECONDS)
                             .start();
             var lasts = Duration.ofMillis(random.nextInt(STREAM_MILLIS_MIN, STREAM_MILLIS_MAX));
-            var end = System.nanoTime() + lasts.toNanos();
+            var end = Deadline.in(lasts);
             return new Stream(connection, messages, new PgOutputReader(), about, start, end);
         } catch (SQLException e) {
             abort(connection);

@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.checker.CounterChecker;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+import dev.mainstay.support.Deadline;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -243,9 +244,9 @@ final class SqlCounterWorkload implements Workload {
 
         /// Learns all outcomes, then reads all counters.
         void finish() throws InterruptedException {
-            var deadline = System.nanoTime() + RESOLVING.toNanos();
+            var deadline = Deadline.in(RESOLVING);
             var addition = unknown.pollFirst();
-            while (addition != null && System.nanoTime() - deadline < 0) {
+            while (addition != null && !deadline.hasPassed()) {
                 resolve(addition);
                 addition = unknown.pollFirst();
             }

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.workload;
 
+import dev.mainstay.support.Deadline;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SqlLink implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(40);
-    private static final long PAUSE_MILLIS = 50;
+    private static final Duration PAUSE = Duration.ofMillis(50);
     private static final int STATEMENTS_ALONE = Connection.TRANSACTION_NONE;
 
     private final String url;
@@ -129,7 +130,7 @@ final class SqlLink implements AutoCloseable {
 
     /// Retries a call until it returns a result, and throws after a time limit.
     static <T> T insist(RecordingClient.Call<Optional<T>> call) throws InterruptedException {
-        var deadline = System.nanoTime() + PATIENCE.toNanos();
+        var deadline = Deadline.in(PATIENCE);
         while (true) {
             var problem = "no answer";
             try {
@@ -140,11 +141,10 @@ final class SqlLink implements AutoCloseable {
             } catch (SqlFailure e) {
                 problem = String.valueOf(e.getMessage());
             }
-            if (System.nanoTime() - deadline > 0) {
+            if (!deadline.sleep(PAUSE)) {
                 throw new IllegalStateException(
                         "for %d s: %s".formatted(PATIENCE.toSeconds(), problem));
             }
-            Thread.sleep(PAUSE_MILLIS);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.client.CompactedException;
 import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.RecordingClient.Invocation;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,20 +171,18 @@ final class WatchWorker {
     /// Requests a progress notification and records up to it, so that any undelivered event is
     /// provably missing.
     private void recordUntilProgress(WatchSource current) throws InterruptedException {
-        var deadline = System.nanoTime() + LAST_LOOK.toNanos();
+        var deadline = Deadline.in(LAST_LOOK);
         current.requestProgress();
-        while (source != null
-                && System.nanoTime() - deadline < 0
-                && !recordSignals(current, LOOK)) {
+        while (source != null && !deadline.hasPassed() && !recordSignals(current, LOOK)) {
             // No progress notification has arrived yet.
         }
     }
 
     /// Resumes the watch until it has reached `revision`.
     void catchUp(long revision) throws InterruptedException {
-        var deadline = System.nanoTime() + CATCHING_UP.toNanos();
+        var deadline = Deadline.in(CATCHING_UP);
         close();
-        while (next <= revision && System.nanoTime() - deadline < 0) {
+        while (next <= revision && !deadline.hasPassed()) {
             var current = source;
             if (current == null) {
                 source = open(next);

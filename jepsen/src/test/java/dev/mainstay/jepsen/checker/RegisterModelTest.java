@@ -3,11 +3,12 @@ package dev.mainstay.jepsen.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.checker.Model.Call;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,7 +17,7 @@ class RegisterModelTest {
     private static final RegisterModel MODEL = new RegisterModel();
 
     private static boolean isPossible(List<Call> calls) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        var deadline = Deadline.in(Duration.ofSeconds(10));
         var result = new LinearizationSearch(calls, MODEL.initial(), deadline).run();
         assertThat(result).isNotEqualTo(LinearizationSearch.Result.OVERDUE);
         return result == LinearizationSearch.Result.POSSIBLE;

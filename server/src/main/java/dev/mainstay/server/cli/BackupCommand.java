@@ -8,12 +8,14 @@ import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.security.PrivateFiles;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -32,7 +34,7 @@ import picocli.CommandLine.Parameters;
         })
 final class BackupCommand implements Callable<Integer> {
 
-    private static final long SAID_EVERY_NANOS = 2_000_000_000L;
+    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(2);
 
     @Option(
             names = "--endpoints",
@@ -99,7 +101,7 @@ final class BackupCommand implements Callable<Integer> {
     /// Writes the received bytes, and prints the progress every two seconds.
     private static final class Progress {
         private final FileChannel out;
-        private long saidAt = System.nanoTime();
+        private Deadline nextProgress = Deadline.in(PROGRESS_EVERY);
 
         Progress(FileChannel out) {
             this.out = out;
@@ -107,9 +109,8 @@ final class BackupCommand implements Callable<Integer> {
 
         void take(ByteBuffer bytes, long remaining) throws IOException {
             DurableFiles.writeSteadily(out, bytes, out.size());
-            long now = System.nanoTime();
-            if (now - saidAt > SAID_EVERY_NANOS) {
-                saidAt = now;
+            if (nextProgress.hasPassed()) {
+                nextProgress = Deadline.in(PROGRESS_EVERY);
                 System.err.printf("%s of %s%n", size(out.size()), size(out.size() + remaining));
             }
         }

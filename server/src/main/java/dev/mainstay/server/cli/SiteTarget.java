@@ -5,6 +5,7 @@ import dev.mainstay.server.cli.remote.ConnectionOptions;
 import dev.mainstay.server.cli.remote.RemoteAdmin;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.support.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,12 +105,12 @@ final class SiteTarget {
         var nodes = nodes();
         // A node that has answered and is silent now is restarting in its new role.
         var awaited = new HashSet<Connector>();
-        for (long deadline = System.nanoTime() + timeout.toNanos(); true; Thread.sleep(POLL)) {
+        for (var deadline = Deadline.in(timeout); true; Thread.sleep(POLL)) {
             Map<String, String> reached = null;
             for (var node : nodes) {
                 var status = statusOrNone(node);
                 if (is(status, "is_copying")) {
-                    deadline = System.nanoTime() + timeout.toNanos();
+                    deadline = Deadline.in(timeout);
                 }
                 if (!status.isEmpty() && isReached.test(status)) {
                     reached = reached == null ? status : reached;
@@ -118,7 +119,7 @@ final class SiteTarget {
                     awaited.add(node);
                 }
             }
-            if ((reached != null && awaited.isEmpty()) || System.nanoTime() - deadline > 0) {
+            if ((reached != null && awaited.isEmpty()) || deadline.hasPassed()) {
                 return reached;
             }
         }

@@ -12,6 +12,7 @@ import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.nemesis.Disks;
 import dev.mainstay.jepsen.nemesis.Links;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,14 +146,14 @@ public final class LocalArena implements Arena {
             places.get(node).isMember = true;
         }
         for (var replica = voters; replica < size(); replica++) {
-            join(replica, System.nanoTime() + START.toNanos());
+            join(replica, Deadline.in(START));
             awaitServing(List.of(replica), START);
         }
     }
 
     private void awaitServing(List<Integer> nodes, Duration atMost)
             throws IOException, InterruptedException {
-        var deadline = System.nanoTime() + atMost.toNanos();
+        var deadline = Deadline.in(atMost);
         while (!silent(nodes).isEmpty()) {
             for (var node : nodes) {
                 if (!isRunning(node)) {
@@ -160,10 +161,9 @@ public final class LocalArena implements Arena {
                             "node %d ended: %s".formatted(node, lastLine(journal(node))));
                 }
             }
-            if (System.nanoTime() - deadline > 0) {
+            if (!deadline.sleep(LOOK_EVERY)) {
                 throw new IOException("nodes %s do not serve".formatted(silent(nodes)));
             }
-            Thread.sleep(LOOK_EVERY);
         }
     }
 
@@ -310,7 +310,7 @@ public final class LocalArena implements Arena {
 
     @Override
     public List<Integer> awaitServing(Duration atMost) throws InterruptedException {
-        var deadline = System.nanoTime() + atMost.toNanos();
+        var deadline = Deadline.in(atMost);
         while (true) {
             var running = new ArrayList<Integer>();
             for (var node = 0; node < size(); node++) {
@@ -319,10 +319,9 @@ public final class LocalArena implements Arena {
                 }
             }
             var silent = silent(running);
-            if (silent.isEmpty() || System.nanoTime() - deadline > 0) {
+            if (silent.isEmpty() || !deadline.sleep(LOOK_EVERY)) {
                 return silent;
             }
-            Thread.sleep(LOOK_EVERY);
         }
     }
 
@@ -330,7 +329,7 @@ public final class LocalArena implements Arena {
     @Override
     public void replace(int node) throws IOException {
         var place = places.get(node);
-        var deadline = System.nanoTime() + CHANGE.toNanos();
+        var deadline = Deadline.in(CHANGE);
         place.lock.lock();
         try {
             var _ = stops(node);
@@ -343,7 +342,7 @@ public final class LocalArena implements Arena {
         }
     }
 
-    private void remove(int node, long deadline) throws IOException {
+    private void remove(int node, Deadline deadline) throws IOException {
         var name = places.get(node).name();
         while (true) {
             var asked = someoneElse(node).clientAddress();
@@ -356,7 +355,7 @@ public final class LocalArena implements Arena {
         }
     }
 
-    private void join(int node, long deadline) throws IOException {
+    private void join(int node, Deadline deadline) throws IOException {
         var place = places.get(node);
         while (node >= voters && !announce(node)) {
             pause("node %d is announced".formatted(node), deadline);
@@ -393,12 +392,11 @@ public final class LocalArena implements Arena {
         throw new IOException("no node but %d runs".formatted(node));
     }
 
-    private static void pause(String what, long deadline) throws IOException {
-        if (System.nanoTime() - deadline > 0) {
-            throw new IOException("not in time: " + what);
-        }
+    private static void pause(String what, Deadline deadline) throws IOException {
         try {
-            Thread.sleep(LOOK_EVERY);
+            if (!deadline.sleep(LOOK_EVERY)) {
+                throw new IOException("not in time: " + what);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted before " + what, e);

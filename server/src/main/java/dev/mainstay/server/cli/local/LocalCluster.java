@@ -12,6 +12,7 @@ import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts, stops and repairs a cluster of processes on this machine.
 public final class LocalCluster {
 
-    private static final Duration READY = Duration.ofSeconds(60);
+    static final Duration READY = Duration.ofSeconds(60);
     private static final Duration STOP = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofMillis(25);
 
@@ -61,7 +62,7 @@ public final class LocalCluster {
             }
             var started = nodesToStart();
             // The timeout starts only now, because restoring a large backup takes longer.
-            long deadline = System.nanoTime() + READY.toNanos();
+            var deadline = Deadline.in(READY);
             for (var node : started) {
                 node.start();
             }
@@ -158,16 +159,16 @@ public final class LocalCluster {
 
     /// Waits for the nodes just started. Some may die: the cluster is up as long as the others have
     /// a leader, but the exit code is then 1.
-    private int await(List<ClusterNode> started, long begin, long deadline)
+    private int await(List<ClusterNode> started, long begin, Deadline deadline)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         var waiting = new ArrayList<>(started);
         var dead = new ArrayList<ClusterNode>();
         var leader = "";
         while (!waiting.isEmpty() || leader.isEmpty()) {
             if (waiting.stream().anyMatch(ClusterNode::isCopying)) {
-                deadline = System.nanoTime() + READY.toNanos();
+                deadline = Deadline.in(READY);
             }
-            if (System.nanoTime() - deadline > 0) {
+            if (deadline.hasPassed()) {
                 throw new CommandFailure(
                         "%s after %d s; see the journals in %s"
                                 .formatted(
@@ -295,9 +296,9 @@ public final class LocalCluster {
                 process.get().signal("CONT");
             }
         }
-        long deadline = System.nanoTime() + STOP.toNanos();
+        var deadline = Deadline.in(STOP);
         for (var node : nodes) {
-            while (node.isRunning() && System.nanoTime() - deadline < 0) {
+            while (node.isRunning() && !deadline.hasPassed()) {
                 Thread.sleep(POLL);
             }
             if (node.isRunning()) {
@@ -323,17 +324,18 @@ public final class LocalCluster {
     int restart(ClusterNode node)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         long begin = System.nanoTime();
+        var deadline = Deadline.in(READY);
         stop(List.of(node));
         PortCheck.check(node.config());
         node.start();
-        awaitAnswer(node, begin);
+        awaitAnswer(node, deadline);
         say("%s runs after %.1f s".formatted(node.name(), (System.nanoTime() - begin) / 1e9));
         return 0;
     }
 
-    static NodeReport awaitAnswer(ClusterNode node, long begin)
+    static NodeReport awaitAnswer(ClusterNode node, Deadline deadline)
             throws CommandFailure, IOException, InterruptedException {
-        while (System.nanoTime() - begin < READY.toNanos()) {
+        while (!deadline.hasPassed()) {
             if (!node.isRunning()) {
                 throw new CommandFailure(node.name() + " halted: " + node.lastLine());
             }
@@ -448,8 +450,8 @@ public final class LocalCluster {
     /// leader.
     private ClusterNode awaitLeader(String except)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
-        long begin = System.nanoTime();
-        while (System.nanoTime() - begin < STOP.toNanos()) {
+        var deadline = Deadline.in(STOP);
+        while (!deadline.hasPassed()) {
             var leader = leader();
             for (var node : nodes()) {
                 if (node.name().equals(leader) && !leader.equals(except)) {

@@ -14,6 +14,7 @@ import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.PrivateFiles;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -79,7 +80,7 @@ record LocalJoin(ClusterFolder folder, NodeStarter starter, LaunchCommand launch
         JoinFiles.write(starter, node.config(), self.id(), remote);
         PortCheck.check(node.config());
         node.start();
-        LocalCluster.awaitAnswer(node, System.nanoTime());
+        LocalCluster.awaitAnswer(node, Deadline.in(LocalCluster.READY));
         Terminal.print(node.name() + " runs, and is a member once it has the others' data");
         remote.add(self, () -> requireRunning(node));
         // Raft adds a member only when it has the data. A node that pulls may still be copying.

@@ -8,6 +8,7 @@ import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.util.List;
 
@@ -49,7 +50,7 @@ final class LocalRecovery {
         folder.write(after);
         PortCheck.check(survivor.config());
         survivor.start();
-        var _ = LocalCluster.awaitAnswer(survivor, System.nanoTime());
+        var _ = LocalCluster.awaitAnswer(survivor, Deadline.in(LocalCluster.READY));
         Terminal.print(survivor.name() + " serves, alone so far");
         try (var remote = survivor.adminAsMember()) {
             for (var node : nodes) {

@@ -17,6 +17,7 @@ import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.follow.Probe;
+import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
@@ -184,7 +185,7 @@ public final class RemoteAdmin implements AutoCloseable {
 
     /// Runs a call, and retries it after transient errors.
     private <T> T withRetries(Call<T> call) throws CommandFailure, InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
+        var deadline = Deadline.in(Duration.ofSeconds(CHANGE_SECONDS_MAX));
         while (true) {
             try {
                 return call.ask();
@@ -194,9 +195,9 @@ public final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    private void waitOrFail(StatusRuntimeException e, long deadline)
+    private void waitOrFail(StatusRuntimeException e, Deadline deadline)
             throws CommandFailure, InterruptedException {
-        if (!TRANSIENT.contains(e.getStatus().getCode()) || System.nanoTime() - deadline > 0) {
+        if (!TRANSIENT.contains(e.getStatus().getCode()) || deadline.hasPassed()) {
             throw failure(e);
         }
         var why = String.valueOf(failure(e).getMessage());
@@ -233,7 +234,7 @@ public final class RemoteAdmin implements AutoCloseable {
 
     private void change(ChangeMembersRequest request, Condition isDue, long secondsMax)
             throws CommandFailure, InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
+        var deadline = Deadline.in(Duration.ofSeconds(secondsMax));
         while (isDue.holds()) {
             try {
                 var _ = stub(CHANGE_SECONDS_MAX).changeMembers(request);

@@ -13,6 +13,7 @@ import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -105,12 +106,11 @@ public final class WarmupCommand implements Callable<Integer> {
     }
 
     private static void awaitReady(NodeConfig config) throws CommandFailure, InterruptedException {
-        long begin = System.nanoTime();
+        var deadline = Deadline.in(READY);
         while (NodeReport.fetch(config).filter(NodeReport::isReady).isEmpty()) {
-            if (System.nanoTime() - begin > READY.toNanos()) {
+            if (!deadline.sleep(Duration.ofMillis(25))) {
                 throw new CommandFailure("the node is not ready after " + READY.toSeconds() + " s");
             }
-            Thread.sleep(Duration.ofMillis(25));
         }
     }
 

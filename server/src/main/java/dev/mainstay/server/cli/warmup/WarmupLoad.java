@@ -14,6 +14,7 @@ import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.WatchCreateRequest;
 import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.client.proto.WatchRequest;
+import dev.mainstay.support.Deadline;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -46,7 +47,7 @@ final class WarmupLoad {
                         .map(e -> Grpc.newChannelBuilder(e, InsecureChannelCredentials.create()))
                         .<ManagedChannel>map(ManagedChannelBuilder::build)
                         .toList();
-        long end = System.nanoTime() + time.toNanos();
+        var end = Deadline.in(time);
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int client = 0; client < CLIENTS_PER_NODE * channels.size(); client++) {
                 int number = client;
@@ -59,8 +60,8 @@ final class WarmupLoad {
         return calls.get();
     }
 
-    private void call(KVGrpc.KVBlockingStub kv, int client, long end) {
-        for (int round = client; System.nanoTime() - end < 0; round++) {
+    private void call(KVGrpc.KVBlockingStub kv, int client, Deadline end) {
+        for (int round = client; !end.hasPassed(); round++) {
             var key = ByteString.copyFromUtf8("warmup/" + (round * 31 % KEYS));
             var put =
                     PutRequest.newBuilder()
