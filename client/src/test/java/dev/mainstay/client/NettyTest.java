@@ -2,7 +2,7 @@ package dev.mainstay.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.mainstay.client.proto.AuthGrpc;
 import dev.mainstay.client.proto.AuthenticateRequest;
@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What only a real connection can show: whether a request was sent.
@@ -75,7 +76,21 @@ class NettyTest {
         return Mainstay.builder("localhost:" + port).timeout(timeout).connect();
     }
 
+    /// This address stands for 127.0.0.1, so a machine without IPv6 can run the test.
     @Test
+    void anEndpoint_mayBeWrittenInTheNotationOfIpv6() throws IOException, InterruptedException {
+        var server = serve(0);
+        try (var database = Mainstay.connect("[::ffff:127.0.0.1]:" + server.getPort())) {
+            assertThat(database.get("k").revision()).isEqualTo(5);
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    /// Belongs to the long form only because many containers have no IPv6.
+    @Test
+    @Tag("long")
+    @Tag("kernel")
     void node_mayHaveAnIpv6Address() throws IOException, InterruptedException {
         Server server;
         try {
@@ -87,8 +102,7 @@ class NettyTest {
                             .build()
                             .start();
         } catch (IOException e) {
-            assumeTrue(false, "this machine has no IPv6");
-            return;
+            server = abort("this machine has no IPv6");
         }
         try (var database = Mainstay.connect("[::1]:" + server.getPort())) {
             assertThat(database.get("k").revision()).isEqualTo(5);

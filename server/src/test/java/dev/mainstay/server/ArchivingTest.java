@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The archiver of whole nodes.
+@Tag("sites")
 class ArchivingTest implements RecoveryProgress {
     /// With these a node purges its log after a few hundred kilobytes.
     private static final List<String> SHORT_LOG =

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Plays the SQL scripts and isolation scenarios of the module `sql` on a follower, in sessions
 /// with `ha.route = leader`. The build runs this class a second time with tiny thresholds.
+@Tag("routed")
 class RoutedScriptsTest {
 
     private static final Path RESOURCES = Path.of("../sql/src/test/resources/dev/mainstay/sql");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dlag.delay` is the delay in each direction in milliseconds (50), `-Dlag.seconds` the time of
 /// each load (20), and `-Dlag.writers` the number of writers (4).
 @Tag("long")
+@Tag("sites")
 class SecondSiteLagTest {
 
     private static final int DELAY_MILLIS = Integer.getInteger("lag.delay", 50);

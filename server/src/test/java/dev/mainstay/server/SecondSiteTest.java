@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A primary and its standby cluster, as whole nodes in this process.
+@Tag("sites")
 class SecondSiteTest {
 
     private static final String VALUES = "SELECT string_agg(v, ',' ORDER BY id) FROM t";

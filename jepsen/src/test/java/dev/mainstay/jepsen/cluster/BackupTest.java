@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Everything comes back from a backup that was taken while clients wrote.
 @Tag("blackbox")
+@Tag("long")
+@Tag("recovery")
 class BackupTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Changing the members by SQL, as `docs/replace-a-node.md` describes.
 @Tag("blackbox")
 @Tag("long")
+@Tag("faults")
 class SqlMembersTest {
 
     private static final int RAFT = 2;

@@ -30,12 +30,12 @@ class ConsoleTest {
             throws IOException {
         assumeTrue(
                 Files.exists(NODE.resolve("node_modules/playwright-core")),
-                "left out: run `npm ci` in jepsen/" + NODE);
+                "run `npm ci` in jepsen/" + NODE);
         var browser =
                 ExternalCommand.run(
                         List.of("sh", "-c", "command -v chromium || command -v chromium-browser"),
                         Duration.ofMinutes(1));
-        assumeTrue(browser.exit() == 0, "left out: Chromium is not installed");
+        assumeTrue(browser.exit() == 0, "Chromium is not installed");
 
         try (var cluster = MainstayCluster.startCalm(3)) {
             var command =

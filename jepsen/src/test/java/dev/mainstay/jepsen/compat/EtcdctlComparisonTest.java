@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// Does etcdctl see a difference between etcd and Mainstay?
 @Tag("blackbox")
+@Tag("clients")
 class EtcdctlComparisonTest {
 
     private static final int NODES = 3;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three nodes as drivers, a load balancer, a monitor and an administrator see them over SQL.
 @Tag("blackbox")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("clients")
 class HighAvailabilityTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /// etcd's Java client against three nodes, of which the leader is killed in the middle.
 @Tag("blackbox")
+@Tag("clients")
 class JetcdTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(30);

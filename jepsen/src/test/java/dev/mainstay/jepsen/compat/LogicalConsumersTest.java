@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leaders are killed. Needs `-Ddebezium`; `-Dkills=20` sets the number of kills.
 @Tag("blackbox")
 @Tag("long")
+@Tag("replication")
 class LogicalConsumersTest {
 
     private static final int KILLS = Integer.getInteger("kills", 3);

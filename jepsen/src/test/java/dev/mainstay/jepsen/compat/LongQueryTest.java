@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dquery.seconds=N` makes it shorter.
 @Tag("blackbox")
 @Tag("long")
+@Tag("sites")
 class LongQueryTest {
 
     private static final int PAUSES = 60;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /// With `-Dsql.port=N` a server that runs already is compared, with `-Dsql.files=join,json` some
 /// files only.
 @Tag("blackbox")
+@Tag("clients")
 class PostgresComparisonTest {
 
     private static final Path FILES = Path.of("src", "test", "resources", "sql");

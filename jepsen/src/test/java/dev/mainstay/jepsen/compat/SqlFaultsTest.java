@@ -27,6 +27,7 @@ import org.postgresql.PGConnection;
 /// What SQL sees of three nodes that are killed, cut off or full, or whose disks hang.
 @Tag("blackbox")
 @Tag("long")
+@Tag("faults")
 class SqlFaultsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// With `-Dsql.port=N` a server that runs already is asked.
 @Tag("blackbox")
+@Tag("clients")
 class SqlProgramsTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -105,7 +106,7 @@ class SqlProgramsTest {
     void extremeValuesOfEveryType_endNoNode_andSurviveADumpAndARestart()
             throws IOException, SQLException {
         var node = mainstay;
-        assumeTrue(node != null, "left out: the server cannot be restarted");
+        assumeTrue(node != null, "the server cannot be restarted");
         new ExtremeValues(Objects.requireNonNull(node), Long.getLong("extremes.seed", 1), false)
                 .run();
     }
@@ -126,7 +127,7 @@ class SqlProgramsTest {
     void programsOfNode_printTheSame(String program) throws IOException {
         assumeTrue(
                 Files.exists(NODE.resolve("node_modules").resolve(program)),
-                "left out: run `npm ci` in jepsen/" + NODE);
+                "run `npm ci` in jepsen/" + NODE);
         var expected = node(program, postgres.port(0));
 
         assertThat(expected.exit()).as(expected.err()).isZero();
@@ -156,7 +157,7 @@ class SqlProgramsTest {
     @Test
     void aMonitor_findsTheLimitOfWritesInFlight_asItWasSet() throws SQLException {
         var node = mainstay;
-        assumeTrue(node != null, "left out: the HTTP port is not known");
+        assumeTrue(node != null, "the HTTP port is not known");
         assertThat(Queries.rows(port, "show ha.max_inflight_bytes")).containsExactly("64MB");
         Queries.rows(port, "alter system set ha.max_inflight_bytes = '16MB'");
         try {

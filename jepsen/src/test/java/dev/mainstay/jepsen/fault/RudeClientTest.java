@@ -64,6 +64,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// After each test every process is the one that was started, and every node answers.
 @Tag("blackbox")
+@Tag("clients")
 class RudeClientTest {
 
     private static final int RUDE_NODE = 0;

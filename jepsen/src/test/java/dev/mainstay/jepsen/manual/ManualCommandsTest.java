@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.mainstay.jepsen.manual.ManualPage.RunCommand;
 import dev.mainstay.jepsen.manual.ManualPage.SaveFile;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /// pages. [ManualPage] describes the markup.
 @Tag("blackbox")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("manual")
 class ManualCommandsTest {
 
     /// Pages whose commands for the local cluster start further nodes, which takes long.
@@ -32,6 +35,16 @@ class ManualCommandsTest {
                     "docs/replace-a-node.md",
                     "docs/second-site.md",
                     "docs/cascading-replicas.md");
+
+    private final List<String> skippedCommands = new ArrayList<>();
+
+    /// Runs after the test, so that a missing driver does not keep the other commands from running.
+    @AfterEach
+    void countAsSkipped_ifACommandDidNotRun() {
+        assumeTrue(
+                skippedCommands.isEmpty(),
+                "run `npm ci` in jepsen/src/test/node for " + skippedCommands);
+    }
 
     @Test
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {
@@ -86,7 +99,7 @@ class ManualCommandsTest {
         }
     }
 
-    private static void follow(ReaderShell shell, List<String> pages, Predicate<String> isForHost)
+    private void follow(ReaderShell shell, List<String> pages, Predicate<String> isForHost)
             throws IOException {
         for (var name : pages) {
             long began = System.nanoTime();
@@ -104,11 +117,10 @@ class ManualCommandsTest {
         }
     }
 
-    /// `.ci/run` goes on without the packages for Node.js if it cannot fetch them.
-    private static boolean isInstalled(RunCommand run) {
+    private boolean isInstalled(RunCommand run) {
         var driver = ManualPage.CHECKOUT.resolve("jepsen/src/test/node/node_modules/pg");
         if (run.command().startsWith("node ") && !Files.exists(driver)) {
-            System.out.println("left out, as `npm ci` has not run: " + run.command());
+            skippedCommands.add(run.command());
             return false;
         }
         return true;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("blackbox")
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("pagila")
 class PagilaMigrationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final int CLIENTS = 6;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// and `-Drate`, set the size.
 @Tag("blackbox")
 @Tag("long")
+@Tag("replication")
 class MoveInTest {
     private static final Duration PATIENCE = Duration.ofMinutes(30);
     private static final Path PROGRAM =

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Three nodes under a small load: whatever happens to disks and clocks, what was acknowledged is
 /// there afterwards, and the cluster writes again.
 @Tag("blackbox")
+@Tag("long")
+@Tag("faults")
 class DiskAndClockFaultsTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(60);

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Each fault happens, proves it, and leaves a cluster that serves.
 @Tag("blackbox")
+@Tag("long")
+@Tag("faults")
 class EveryNemesisTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(40);

@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
 import dev.mainstay.jepsen.disk.EmulatedDevices;
@@ -10,9 +11,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The same promise on real file systems that lose their power. Where that needs more than there
-/// is, it says so in one line.
+/// The same promise on real file systems that lose their power. Without the privileges for that,
+/// the test is skipped.
 @Tag("blackbox")
+@Tag("long")
+@Tag("kernel")
 class KernelPowerTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(60);
@@ -22,7 +25,7 @@ class KernelPowerTest {
         var obstacle = EmulatedDevices.obstacleToKernelDisks();
         if (obstacle.isPresent()) {
             assertThat(obstacle.get()).hasLineCount(1);
-            return;
+            abort(obstacle.get());
         }
         var plan = LocalArena.builder().setting("ha.election_timeout", "2s");
         EmulatedDevices.onKernelDisks(plan);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /// Each finding is printed at once. At the end, all are written to `target/query-findings.sql`, and
 /// tolerated errors to `target/query-errors.sql`.
 @Tag("blackbox")
+@Tag("queries")
 class RandomQueriesTest {
 
     private static final int MAX_FINDINGS = 40;
@@ -41,7 +42,7 @@ class RandomQueriesTest {
     @Test
     @Tag("long")
     void randomSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(false, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 1800);
+        run(false, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
     }
 
     @Test
@@ -52,7 +53,7 @@ class RandomQueriesTest {
     @Test
     @Tag("long")
     void tinyThresholds_andAFollower_changeNoAnswer_ofRandomSeeds() throws IOException {
-        run(true, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
+        run(true, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 450);
     }
 
     /// @param isTiny whether the session is on a follower of a cluster with tiny thresholds

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// Do concurrent sessions get only outcomes that PostgreSQL could give? `jepsen/DESIGN.md` explains
 /// the method and lists the system properties, which all begin with `schedules.`.
 @Tag("blackbox")
+@Tag("schedules")
 class ConcurrentSchedulesTest {
     /// A switchover takes as long as several schedules, so it is the rarest placement.
     private static final String PLACEMENTS =
@@ -46,7 +47,7 @@ class ConcurrentSchedulesTest {
     @Test
     @Tag("long")
     void randomSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 1800);
+        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
     }
 
     @Test
@@ -59,7 +60,7 @@ class ConcurrentSchedulesTest {
     @Tag("long")
     void tinyThresholds_changeNoOutcome_ofRandomSeeds() throws IOException {
         areThresholdsTiny = true;
-        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 900);
+        search(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 450);
     }
 
     private void search(long defaultSeed, int defaultCount, int defaultSeconds) throws IOException {

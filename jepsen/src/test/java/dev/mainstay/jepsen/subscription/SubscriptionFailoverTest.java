@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("blackbox")
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("replication")
 class SubscriptionFailoverTest {
     private static final int KILLS = Integer.getInteger("kills", 5);
     private static final int SCALE = Integer.getInteger("scale", 2);

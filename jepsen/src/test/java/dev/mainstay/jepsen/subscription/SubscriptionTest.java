@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One node subscribes to a PostgreSQL. Each test has a database of its own on both sides.
 @Tag("blackbox")
+@Tag("replication")
 class SubscriptionTest {
     private static final String TABLES =
             """

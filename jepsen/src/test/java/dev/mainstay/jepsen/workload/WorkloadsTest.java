@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("faults")
 class WorkloadsTest {
 
     private static final Duration RUN = Duration.ofSeconds(20);
@@ -70,6 +71,7 @@ class WorkloadsTest {
     }
 
     @Tag("blackbox")
+    @Tag("long")
     @Test
     void withoutFaults_allVerdictsAreValid_andNearlyAllCallsAreAnswered() throws Exception {
         try (var cluster = MainstayCluster.start(3)) {

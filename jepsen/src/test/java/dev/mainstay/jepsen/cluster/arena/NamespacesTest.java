@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.cluster.arena;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KeyValues;
@@ -14,8 +15,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The privileged form of the links. Without the privilege only its refusal is tested.
+/// The privileged form of the links. Without the privilege, the test checks the refusal and is skipped.
 @Tag("blackbox")
+@Tag("long")
+@Tag("kernel")
 class NamespacesTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -26,7 +29,7 @@ class NamespacesTest {
         var obstacle = NamespaceWiring.obstacle();
         if (obstacle.isPresent()) {
             assertThat(obstacle.get()).doesNotContain("\n").contains("with relays");
-            return;
+            abort(obstacle.get());
         }
         try (var arena = LocalArena.builder().wires(ArenaBuilder.Wires.NAMESPACES).start()) {
             assertNoWayPastTheSwitch(arena);

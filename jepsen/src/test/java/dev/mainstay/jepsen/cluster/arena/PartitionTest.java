@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /// The links between nodes are ours, all of them.
 @Tag("blackbox")
+@Tag("long")
+@Tag("faults")
 class PartitionTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
