@@ -3,43 +3,41 @@ package dev.mainstay.sql.function;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
+/// Runs every table in the folders `calls` ([FunctionTable]) and `aggregates` ([AggregateTable]).
 class FunctionTablesTest {
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "arrays",
-                "binary",
-                "hashes",
-                "input",
-                "names",
-                "networks",
-                "numbers",
-                "patterns",
-                "ranges",
-                "snapshots",
-                "texts"
-            })
-    void functions_answerAsPostgresDoes(String table) throws IOException {
-        assertThat(new FunctionTable(new TestEnv()).differences(lines(table))).isEmpty();
-    }
-
-    @Test
-    void aggregates_answerAsPostgresDoes() throws IOException {
-        assertThat(new AggregateTable().differences(lines("aggregates"))).isEmpty();
-    }
-
-    private static List<String> lines(String table) throws IOException {
-        var resource = FunctionTablesTest.class.getResourceAsStream(table + ".tsv");
-        try (var in = Objects.requireNonNull(resource)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+    /// Returns the files in a folder of this package's resources.
+    static List<Path> tables(String folder) throws IOException {
+        var resources = Path.of("src/test/resources/dev/mainstay/sql/function");
+        try (var files = Files.list(resources.resolve(folder))) {
+            return files.sorted().toList();
         }
+    }
+
+    static List<Path> calls() throws IOException {
+        return tables("calls");
+    }
+
+    static List<Path> aggregates() throws IOException {
+        return tables("aggregates");
+    }
+
+    @ParameterizedTest
+    @MethodSource("calls")
+    void functions_answerAsPostgresDoes(Path table) throws IOException {
+        var lines = Files.readAllLines(table);
+        assertThat(new FunctionTable(new TestEnv()).differences(lines)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("aggregates")
+    void aggregates_answerAsPostgresDoes(Path table) throws IOException {
+        assertThat(new AggregateTable().differences(Files.readAllLines(table))).isEmpty();
     }
 }

@@ -16,7 +16,8 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.calendar.Zones;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,9 +27,10 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Values in and out of functions, as PostgreSQL 15 answered. A line has the fields
+/// Values in and out of functions, as PostgreSQL 15 answered. The test runs every table in the
+/// folder `known-answers`. A line has the fields
 ///
 /// - `t TYPE`, a text, `=`, the text of the value that it means;
 /// - `f NAME(TYPE,…)` or `o OPERATOR(TYPE,…)`, the arguments as text, `=`, the result, rows joined
@@ -51,32 +53,24 @@ class KnownAnswersTest {
 
     private Formats formats = Formats.DEFAULT;
 
+    static List<Path> tables() throws IOException {
+        return FunctionTablesTest.tables("known-answers");
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "json-functions",
-                "json-input",
-                "json-path",
-                "codecs",
-                "templates",
-                "times-functions",
-                "times-input"
-            })
-    void answers_areThoseOfPostgres(String table) throws IOException {
+    @MethodSource("tables")
+    void answers_areThoseOfPostgres(Path table) throws IOException {
         var wrong = new ArrayList<String>();
-        try (var lines = KnownAnswersTest.class.getResourceAsStream(table + ".tsv")) {
-            var text = new String(lines.readAllBytes(), StandardCharsets.UTF_8);
-            for (var line : text.lines().toList()) {
-                if (line.startsWith("set ")) {
-                    int equals = line.indexOf('=');
-                    set(line.substring(4, equals), line.substring(equals + 1));
-                    continue;
-                }
-                int equals = line.indexOf("\t=\t");
-                var answer = answer(line.substring(0, equals).split("\t", -1));
-                if (!answer.equals(line.substring(equals + 3))) {
-                    wrong.add(line + "\n   but was " + answer);
-                }
+        for (var line : Files.readAllLines(table)) {
+            if (line.startsWith("set ")) {
+                int equals = line.indexOf('=');
+                set(line.substring(4, equals), line.substring(equals + 1));
+                continue;
+            }
+            int equals = line.indexOf("\t=\t");
+            var answer = answer(line.substring(0, equals).split("\t", -1));
+            if (!answer.equals(line.substring(equals + 3))) {
+                wrong.add(line + "\n   but was " + answer);
             }
         }
         assertThat(wrong).isEmpty();

@@ -15,7 +15,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The privileged form of the links. Without the privilege, the test checks the refusal and is skipped.
+/// The privileged form of the links. Without the privilege, the test checks the refusal and is
+/// skipped.
 @Tag("blackbox")
 @Tag("long")
 @Tag("kernel")
