@@ -66,16 +66,16 @@ record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis sta
         if (pruning == null || pruning.needsRows()) {
             return step.inputs();
         }
-        return new PartitionPruning(
-                        pruning.map(),
-                        value ->
-                                Evaluators.compile(value, execution)
-                                        .value(Evaluator.NO_ROW, Evaluator.NO_ROW),
-                        execution.formats().timeZone())
-                .matching(pruning.filter()).stream()
-                        .map(position -> pruning.inputs()[position])
-                        .filter(input -> input >= 0)
-                        .mapToObj(step.inputs()::get)
-                        .toList();
+        var positions =
+                new PartitionPruning(
+                                pruning.map(),
+                                value ->
+                                        Evaluators.compile(value, execution)
+                                                .value(Evaluator.NO_ROW, Evaluator.NO_ROW),
+                                execution.formats().timeZone())
+                        .tryMatching(pruning.filter());
+        return positions == null
+                ? step.inputs()
+                : pruning.inputsAt(positions).mapToObj(step.inputs()::get).toList();
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.PartitionHash;
 import dev.mainstay.sql.partition.KeyOrder.Cut;
 import dev.mainstay.sql.partition.PartitionMap;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionPruning {
     /// Lists of values for several parts of a key are combined up to this many keys.
     private static final int COMBINATIONS_MAX = 10_000;
+
+    /// The classes of SQLSTATE of a bad value: data exceptions, domain constraints, and PL/pgSQL.
+    private static final List<String> VALUE_ERRORS = List.of("22", "23", "P0");
 
     private final PartitionMap map;
     private final Function<Expr, @Nullable Object> values;
@@ -55,6 +59,19 @@ public final class PartitionPruning {
             found.and(any);
         }
         return found;
+    }
+
+    /// Like [#matching], before a statement runs. Returns null if a value cannot be computed,
+    /// because another condition may keep the step from running, as in `$1 <> 0 AND key = 10 / $1`.
+    public @Nullable BitSet tryMatching(PartitionFilter filter) {
+        try {
+            return matching(filter);
+        } catch (SqlException e) {
+            if (VALUE_ERRORS.stream().noneMatch(e.state().code()::startsWith)) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     private BitSet all() {

@@ -71,7 +71,12 @@ final class OpenQuery implements Rows {
                         return catalog;
                     });
         }
+        int resumptions = catalog.resumptions();
         var row = context.env.call(catalog, point, nextInSnapshot);
+        if (resumptions != catalog.resumptions()) {
+            // The row may name an object that one of its functions has just created.
+            context.env.overrideCatalog(catalog.current().get());
+        }
         events = context.env.events();
         return row;
     }

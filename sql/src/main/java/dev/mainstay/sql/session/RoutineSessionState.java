@@ -57,8 +57,12 @@ final class RoutineSessionState implements CallEnvironment {
         int functions = routine.kind() == RoutineKind.FUNCTION ? 1 : 0;
         context.addFunctions(functions);
         try {
-            return context.callNested(
-                    routine.volatility() != Volatility.VOLATILE, () -> run(callee.options(), code));
+            boolean isVolatile = routine.volatility() == Volatility.VOLATILE;
+            var result = context.callNested(!isVolatile, () -> run(callee.options(), code));
+            if (isVolatile) {
+                context.env.followCall();
+            }
+            return result;
         } finally {
             depth--;
             context.addFunctions(-functions);

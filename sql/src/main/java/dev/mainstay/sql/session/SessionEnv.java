@@ -95,6 +95,14 @@ final class SessionEnv implements Env {
         return query;
     }
 
+    /// Shows the DDL of a function that has returned to the rest of the query that called it.
+    void followCall() {
+        if (query != null && query.current().equals(view) && query.isBehind()) {
+            query.resume();
+            view = query.current();
+        }
+    }
+
     int events() {
         return events;
     }

@@ -6,7 +6,9 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.PartitionPruning;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.RuntimePruning;
 import dev.mainstay.sql.query.Expr;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -25,14 +27,17 @@ final class ChildRows implements Rows {
     /// The rows of the current run; null before its first row.
     private @Nullable Rows rows;
 
-    /// The inputs of every run; null if each run chooses.
-    private final int @Nullable [] fixedChoice;
+    /// The partitions of every run; null if each run chooses.
+    private final @Nullable BitSet fixedChoice;
 
     ChildRows(Plan.Children plan, Execution execution) {
         this.plan = plan;
         this.execution = execution;
         var pruning = plan.pruning();
-        fixedChoice = pruning == null || pruning.needsRows() ? null : prune().toArray();
+        fixedChoice =
+                pruning == null || pruning.needsRows()
+                        ? null
+                        : pruner(pruning).tryMatching(pruning.filter());
     }
 
     /// An input that is opened or rewound when its first row is needed.
@@ -85,19 +90,16 @@ final class ChildRows implements Rows {
     }
 
     private IntStream chosen() {
-        return fixedChoice == null ? prune() : IntStream.of(fixedChoice);
-    }
-
-    private IntStream prune() {
         var pruning = plan.pruning();
         if (pruning == null) {
             return IntStream.range(0, plan.inputs().size());
         }
-        return new PartitionPruning(pruning.map(), this::value, execution.formats().timeZone())
-                .matching(pruning.filter()).stream()
-                        .map(position -> pruning.inputs()[position])
-                        .filter(input -> input >= 0)
-                        .sorted();
+        return pruning.inputsAt(
+                fixedChoice == null ? pruner(pruning).matching(pruning.filter()) : fixedChoice);
+    }
+
+    private PartitionPruning pruner(RuntimePruning pruning) {
+        return new PartitionPruning(pruning.map(), this::value, execution.formats().timeZone());
     }
 
     private @Nullable Object value(Expr expression) {
