@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.mainstay</groupId>
   <artifactId>parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <modules>
     <module>consensus/support</module>
@@ -94,7 +94,35 @@
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>3.5.0</version>
+          <executions>
+            <execution>
+              <!-- The modules whose target/lib is a class path give this a phase: jars of another version must not stay there.
+                   Ours are deleted, not overwritten: nodes that run keep the files which they have open. -->
+              <id>stale-jars</id>
+              <phase>none</phase>
+              <goals><goal>clean</goal></goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets>
+                  <fileset>
+                    <directory>${project.basedir}/target</directory>
+                    <includes>
+                      <include>${project.artifactId}-*.jar</include>
+                      <include>lib/support-*.jar</include>
+                      <include>lib/consensus-*.jar</include>
+                      <include>lib/statemachine-*.jar</include>
+                      <include>lib/sql-*.jar</include>
+                      <include>lib/client-*.jar</include>
+                    </includes>
+                  </fileset>
+                </filesets>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.15.0</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.4.0</version></parent>
   <artifactId>server</artifactId>
   <properties><test.forks>2</test.forks><maven.test.skip>false</maven.test.skip></properties>
   <dependencies>
@@ -67,6 +67,26 @@
     <plugins>
       <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
       <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions><execution><id>stale-jars</id><phase>prepare-package</phase></execution></executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>build-info</id>
+            <phase>process-classes</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${project.basedir}/../bin/build-info</executable>
+              <outputFile>${project.build.outputDirectory}/dev/mainstay/server/release/build.properties</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
@@ -107,7 +127,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.basedir}/target/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
         </executions>

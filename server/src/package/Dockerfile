@@ -8,7 +8,7 @@ RUN groupadd --system --gid 999 mainstay \
   && apt-get update \
   && apt-get install --yes --no-install-recommends curl postgresql-client xz-utils zstd \
   && rm -rf /var/lib/apt/lists/*
-ADD mainstay-*-linux-x64.tar.gz /opt/
+ADD mainstay-*-linux-*.tar.gz /opt/
 RUN mv /opt/mainstay-* /opt/mainstay \
   && ln -s /opt/mainstay/bin/mainstay /usr/bin/mainstay \
   && install -d -o mainstay -g mainstay /data /docker-entrypoint-initdb.d \

@@ -11,7 +11,6 @@ import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.backup.EtcdSnapshot;
-import dev.mainstay.server.cli.VersionProvider;
 import dev.mainstay.server.cluster.Switchover;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.console.Console;
@@ -270,7 +269,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void registerGauges() {
-        metrics.registerBuildInfo(identity.member().name(), VersionProvider.text());
+        metrics.registerBuildInfo(identity.member().name());
         metrics.add("log", core.log::gauges);
         metrics.add("store", () -> core.machine.store().gauges());
         metrics.add("gateway", gateway::gauges);

@@ -8,7 +8,6 @@ import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ratis.RatisLog;
-import dev.mainstay.server.cli.VersionProvider;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.EntryService;
@@ -24,6 +23,7 @@ import dev.mainstay.server.job.Jobs;
 import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.peer.ServedCheckpoints;
+import dev.mainstay.server.release.Build;
 import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.site.ForkImages;
@@ -164,7 +164,7 @@ final class NodeReplication {
         var kept = config.retention();
         return new GroupGateway.Settings(
                 identity.group(),
-                VersionProvider.text(),
+                Build.CURRENT.toString(),
                 config.raft().freshnessInterval(),
                 config.limits().requestTimeout(),
                 new GroupGateway.RetentionLimits(

@@ -15,6 +15,7 @@ import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.cli.terminal.UsageErrors;
 import dev.mainstay.server.cli.warmup.WarmupCommand;
 import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.release.Build;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,7 +27,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "mainstay",
         mixinStandardHelpOptions = true,
-        versionProvider = VersionProvider.class,
         description = "A replicated database that speaks PostgreSQL's SQL and etcd's API.",
         footer =
                 "%nTo try it on this machine:       mainstay cluster start%nTo"
@@ -81,6 +81,11 @@ public final class Cli {
                         .addSubcommand(new SettingsCommand())
                         .addSubcommand(new DiscoverCommand())
                         .addSubcommand(new WarmupCommand(starter));
+        commands.getCommandSpec()
+                .version(
+                        "mainstay " + Build.CURRENT.version(),
+                        "Java " + Runtime.version(),
+                        "commit " + Build.CURRENT.commitText());
         return commands.setExecutionExceptionHandler(Cli::explain)
                 .setParameterExceptionHandler(Cli::explain);
     }

@@ -12,7 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The progress that a member reports to the others. The request travels like one about sessions,
-/// to which an older build responds with no rows. A newer build may append fields.
+/// to which an older build responds with no rows. No field can be appended: `upstream` takes the
+/// rest of the response.
 ///
 /// @param flushed the last log index that is on disk and known to be committed
 /// @param shown the position that its queries see: behind `applied` while replay is paused

@@ -3,8 +3,10 @@ package dev.mainstay.server.cluster;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.Downstream;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members.MemberReport;
+import dev.mainstay.server.release.Build;
 import dev.mainstay.sql.service.Cluster.Addresses;
 import dev.mainstay.sql.service.Cluster.Applied;
 import dev.mainstay.sql.service.Cluster.Node;
@@ -23,6 +25,8 @@ record NodeStatuses(Gateway gateway, PositionHistory past) {
         var member = report.member();
         long shown = progress == null ? report.applied() : progress.shown().index();
         var rounded = shown < 0 ? null : past.lsn(shown);
+        int format = progress == null ? new FormatGate(gateway).of(member) : progress.format();
+        var build = Build.ofMember(report.version(), format);
         return new Node(
                 member.id().name(),
                 report.role(),
@@ -30,7 +34,8 @@ record NodeStatuses(Gateway gateway, PositionHistory past) {
                 progress == null ? rounded : (Long) progress.shown().lsn(),
                 shown < 0 ? null : lagMicros(shown),
                 report.lag(),
-                report.version(),
+                build.version(),
+                build.commit(),
                 addresses(member),
                 !gateway.membership().isReplica(member.id()),
                 sender(member.id()),
@@ -89,6 +94,7 @@ record NodeStatuses(Gateway gateway, PositionHistory past) {
                 lagMicros(downstream.index()),
                 Math.max(0, status.committed().value() - downstream.index()),
                 "",
+                null,
                 addresses(member),
                 false,
                 sender(member.id()),

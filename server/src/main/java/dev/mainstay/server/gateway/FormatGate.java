@@ -65,6 +65,11 @@ public final class FormatGate {
         return format;
     }
 
+    /// Returns the newest format that a member is known to read, without asking the member.
+    public int of(Member member) {
+        return Math.max(inUse(), parse(setting(gateway.store(), name(member.id()))));
+    }
+
     /// Returns why this build must not serve the store's data; null if it may.
     public static @Nullable String refusal(Store store) {
         int format = parse(setting(store, GROUP));

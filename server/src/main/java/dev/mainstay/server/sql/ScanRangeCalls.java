@@ -2,6 +2,7 @@ package dev.mainstay.server.sql;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.release.Build;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.execute.parallel.RangeServer;
@@ -25,11 +26,7 @@ record ScanRangeCalls(Gateway gateway, LeaderLink link) implements ScanHelpers {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScanRangeCalls.class);
     private static final byte[] PREFIX =
-            "scan-range/%s/%s/"
-                    .formatted(
-                            ScanRangeCalls.class.getPackage().getImplementationVersion(),
-                            Runtime.version())
-                    .getBytes(StandardCharsets.UTF_8);
+            ("scan-range/" + Build.FINGERPRINT + "/").getBytes(StandardCharsets.UTF_8);
     private static final byte DECLINED = 0;
     private static final byte COMPUTED = 1;
 

@@ -1,6 +1,7 @@
 package dev.mainstay.server.telemetry;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.mainstay.server.release.Build;
 import dev.mainstay.sql.memory.SqlThreads;
 import io.grpc.ServerInterceptor;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -99,10 +100,11 @@ public final class Metrics implements Gauges {
     }
 
     /// Registers `mainstay_build_info`.
-    public void registerBuildInfo(String member, String version) {
+    public void registerBuildInfo(String member) {
         Gauge.builder("mainstay.build.info", () -> 1)
-                .description("Always 1. The labels name this member and its version.")
-                .tags("member", member, "version", version)
+                .description("Always 1. The labels name this member, its version and its commit.")
+                .tags("member", member, "version", Build.CURRENT.version())
+                .tag("commit", Build.CURRENT.commitText())
                 .register(registry);
     }
 

@@ -659,7 +659,7 @@ class StandbyTest {
                             Clients.answer(
                                     other,
                                     "SELECT u::text FROM ha.upgrade_status u WHERE name = 'n2'"))
-                    .isEqualTo("(n2,test,3,2)");
+                    .isEqualTo("(n2,test,3,2,1a2b3c4d)");
             assertThat(Clients.answer(other, "SELECT max(revision) FROM ha.apply_stats"))
                     .isEqualTo("2");
             var bandwidth = "SELECT b::text FROM ha.replication_bandwidth b WHERE name = 'n2'";

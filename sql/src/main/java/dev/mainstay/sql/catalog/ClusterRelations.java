@@ -192,7 +192,8 @@ final class ClusterRelations {
                         text("name"),
                         text("version"),
                         new ColumnSpec("newest_format", Oids.INT4),
-                        new ColumnSpec("cluster_format", Oids.INT4)),
+                        new ColumnSpec("cluster_format", Oids.INT4),
+                        text("commit")),
                 relation(
                         11,
                         "apply_stats",

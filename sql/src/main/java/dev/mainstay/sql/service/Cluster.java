@@ -154,6 +154,7 @@ public interface Cluster {
     ///   tell
     /// @param lagMicros the age of the oldest transaction that it lacks; null if it lacks none
     /// @param lagEntries how far it is behind the newest node that responded; -1 if it is down
+    /// @param commit the commit of its build; null if it is unknown
     /// @param votes false for a replica, which no majority needs
     /// @param sender the process that replicates to it, if this node does
     /// @param intake null if it has not reported, because it is down or runs an older release
@@ -167,6 +168,7 @@ public interface Cluster {
             @Nullable Long lagMicros,
             long lagEntries,
             String version,
+            @Nullable String commit,
             Addresses addresses,
             boolean votes,
             @Nullable Sender sender,

@@ -290,11 +290,12 @@ final class ClusterTables {
         int format = cluster(request).format();
         for (var node : cluster(request).nodes()) {
             request.add(
-                    new SystemRowBuilder(4)
+                    new SystemRowBuilder(5)
                             .text(node.name())
                             .text(node.isUp() ? node.version() : null)
                             .value(node.intake() == null ? null : node.intake().format())
-                            .int4(format));
+                            .int4(format)
+                            .text(node.commit()));
         }
     }
 

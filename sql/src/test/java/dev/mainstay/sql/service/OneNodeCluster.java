@@ -45,7 +45,20 @@ public record OneNodeCluster(
         long lsn = position().lsn();
         var nodes = new ArrayList<Node>();
         nodes.add(
-                new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null, null, null));
+                new Node(
+                        self(),
+                        role,
+                        1,
+                        lsn,
+                        null,
+                        0,
+                        "test",
+                        "1a2b3c4d",
+                        addresses,
+                        true,
+                        null,
+                        null,
+                        null));
         var intake =
                 new ReplicationProgress(
                         lsn + 1, null, 7, false, 3, new Applied(1, 2, lsn, 0, 0), new Rate(5, 6));
@@ -60,6 +73,7 @@ public record OneNodeCluster(
                             null,
                             0,
                             "test",
+                            "1a2b3c4d",
                             addresses,
                             true,
                             sender,

@@ -31,7 +31,7 @@ class FailoverLossesTest {
 
     private static Node node(String name, String role) {
         var addresses = new Addresses("", "", "", "");
-        return new Node(name, role, 4, null, null, 0, "", addresses, true, null, null, null);
+        return new Node(name, role, 4, null, null, 0, "", null, addresses, true, null, null, null);
     }
 
     private void lose(long term, boolean isCertain) {

@@ -7,6 +7,7 @@ import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
+import dev.mainstay.server.release.Build;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -33,11 +34,6 @@ final class StatusPages {
     StatusPages(Gateway gateway, NodeConfig config) {
         this.gateway = gateway;
         this.config = config;
-    }
-
-    private static String version() {
-        var packaged = StatusPages.class.getPackage().getImplementationVersion();
-        return packaged == null ? "unpackaged" : packaged;
     }
 
     /// Returns the body of a health check for callers that may not see `/patroni`.
@@ -68,7 +64,15 @@ final class StatusPages {
             page.put("cluster_unlocked", true);
         }
         page.put("database_system_identifier", Long.toUnsignedString(gateway.clusterId()));
-        page.put("patroni", Map.of("version", version(), "scope", scope(), "name", config.name()));
+        page.put(
+                "patroni",
+                Map.of(
+                        "version",
+                        Build.CURRENT.version(),
+                        "scope",
+                        scope(),
+                        "name",
+                        config.name()));
         page.put("mainstay", own(health));
         return json(page);
     }
@@ -110,6 +114,8 @@ final class StatusPages {
         own.put("revision", gateway.store().position().revision());
         own.put("staleness_ms", gateway.reportedStalenessMillis());
         own.put("disk_full", gateway.isDiskFull());
+        own.put("version", Build.CURRENT.version());
+        own.put("commit", Build.CURRENT.commitText());
         return own;
     }
 

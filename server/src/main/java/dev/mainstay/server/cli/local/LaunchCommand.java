@@ -34,9 +34,11 @@ public record LaunchCommand(List<String> java, List<String> words) {
         }
         java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         java.add("@" + Path.of(home, "bin", "jvm.options"));
-        var built = Path.of(home, "server", "target", "mainstay.aot").toString();
-        var cache = Path.of(System.getProperty("mainstay.cache", built));
-        if (Files.exists(cache)) {
+        if (System.getProperty("os.name").equals("Linux")) {
+            java.add("@" + Path.of(home, "bin", "jvm-linux.options"));
+        }
+        var cache = System.getProperty("mainstay.cache");
+        if (cache != null && Files.exists(Path.of(cache))) {
             java.add("-XX:AOTCache=" + cache);
         }
         var words = new ArrayList<>(extraOptions());
