@@ -110,7 +110,7 @@ final class BackupUpload {
             // Only table files never change.
             var hash = name.endsWith(".sst") ? hashes.get(identity) : null;
             if (hash == null || !archived.contains(hash)) {
-                hash = timeline.files().nameOf(out -> copy(path, out, monitor));
+                hash = timeline.files().nameOf(timeline.name(), out -> copy(path, out, monitor));
             }
             var file = new StateFile(name, attributes.size(), hash);
             if (archived.add(hash)) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.cli.start.ReadTextCommand;
 import dev.mainstay.server.cli.local.ClusterCommand;
 import dev.mainstay.server.cli.start.DiscoverCommand;
 import dev.mainstay.server.cli.start.NoNodes;
@@ -79,7 +80,7 @@ public final class Cli {
                         .addSubcommand(new RecoverCommand(starter))
                         .addSubcommand(new MoveInCommand())
                         .addSubcommand(new SettingsCommand())
-                        .addSubcommand(new DiscoverCommand())
+                        .addSubcommand(new DiscoverCommand()).addSubcommand(new ReadTextCommand())
                         .addSubcommand(new WarmupCommand(starter));
         commands.getCommandSpec()
                 .version(

@@ -27,8 +27,8 @@ public record ArchiveAccess(
 
     /// Returns the definitions of these settings.
     static List<NodeSetting> settings() {
-        var file = new SettingType.Text(".+", "a file; relative to the configuration file");
-        var flag = new SettingType.Text("true|false", "true or false");
+        var file = SettingType.path("a file; relative to the configuration file");
+        var flag = SettingType.flag();
         return List.of(
                 new NodeSetting(
                         "archive.key_file",

@@ -1,9 +1,11 @@
 package dev.mainstay.server.config;
 
+import java.util.TreeMap;
+import java.util.Objects;
+import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,21 +16,30 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a node's configuration file (HOCON) and validates every value. Each error is one line.
+/// Reads a node's configuration file and validates every value. Each error is one line.
 public final class ConfigLoader {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
-    private final Config config;
+    /// For commands, whose standard output may be read by a script.
+    @SuppressWarnings("SystemOut")
+    private static final Consumer<String> STANDARD_ERROR =
+            warning -> System.err.println("warning: " + warning);
+
+    private final Path folder;
     private final Map<String, Object> values = new HashMap<>();
 
-    private ConfigLoader(Config config) {
-        this.config = config;
+    private ConfigLoader(Path folder) {
+        this.folder = folder;
     }
 
     public static NodeConfig load(Path file) throws BadConfig {
-        var absolute = file.toAbsolutePath().normalize();
-        return read(parse(file)).build(absolute.resolveSibling(""), absolute);
+        return load(file, STANDARD_ERROR);
+    }
+
+    /// @param warnings hears of each value that the operator should correct
+    public static NodeConfig load(Path file, Consumer<String> warnings) throws BadConfig {
+        return read(file, warnings).build(file.toAbsolutePath().normalize());
     }
 
     /// Returns the memory of a node that is about to be started with this file.
@@ -37,65 +48,85 @@ public final class ConfigLoader {
     ///   takes most of the machine, and otherwise the least that a node needs
     public static MemoryPlan planMemory(Path file, boolean isAlone) throws BadConfig {
         long total = isAlone ? MachineLimits.detect().memoryShare() : MemoryPlan.TOTAL_MIN;
-        return read(parse(file)).memory(total, null);
-    }
-
-    private static Config parse(Path file) throws BadConfig {
-        try {
-            // Without this a missing file is an empty configuration.
-            var options = ConfigParseOptions.defaults().setAllowMissing(false);
-            return ConfigFactory.parseFile(file.toFile(), options);
-        } catch (ConfigException.IO e) {
-            var why = cause(e);
-            var named = why.startsWith(file.toString()) ? why : file + ": " + why;
-            throw new BadConfig("cannot read " + named);
-        } catch (ConfigException.Parse e) {
-            throw new BadConfig(firstLine(e));
-        }
+        return read(file, _ -> {}).memory(total, null);
     }
 
     /// @param folder what a relative `node.directory` is relative to
     public static NodeConfig load(Config raw, Path folder) throws BadConfig {
-        return read(raw).build(folder, null);
+        return read(raw, folder, _ -> {}).build(null);
     }
 
-    private static ConfigLoader read(Config raw) throws BadConfig {
+    /// Reads the archive's settings as given on a command line, without the rest of a
+    /// configuration.
+    public static ArchiveAccess archiveAccess(Map<String, String> settings) throws BadConfig {
+        var raw = ConfigFactory.parseMap(settings, "--set");
+        return read(raw, Path.of("").toAbsolutePath(), STANDARD_ERROR).archive();
+    }
+
+    /// Checks single settings, as given on a command line, without the rest of a configuration.
+    /// Returns them in a spelling that needs no quotes.
+    public static Map<String, String> check(Map<String, String> settings) throws BadConfig {
+        var checked = new TreeMap<String, String>();
+        for (var key : settings.keySet()) {
+            var setting = known(key, "");
+            var raw = ConfigFactory.parseMap(Map.of(key, settings.get(key)), "--set");
+            var value = new SettingReader(raw, Path.of("").toAbsolutePath(), _ -> {}).read(setting);
+            var written = new WrittenValue(raw, key);
+            // Without its quotes, `1GB` would be another number.
+            checked.put(key, written.isQuoted() && value instanceof Long ? value.toString() : written.text());
+        }
+        return checked;
+    }
+
+    private static ConfigLoader read(Path file, Consumer<String> warnings) throws BadConfig {
+        var folder = file.toAbsolutePath().normalize().resolveSibling("");
         try {
-            var loader = new ConfigLoader(PeerSettings.joinList(raw.resolve()));
-            loader.readAll();
+            return read(ConfigFile.parse(file), folder, warnings);
+        } catch (ConfigException.IO e) {
+            var why = cause(e);
+            var named = why.startsWith(file.toString()) ? why : file + ": " + why;
+            throw new BadConfig("cannot read " + named);
+        } catch (ConfigException e) {
+            throw new BadConfig(firstLine(e));
+        }
+    }
+
+    private static ConfigLoader read(Config raw, Path folder, Consumer<String> warnings)
+            throws BadConfig {
+        try {
+            var loader = new ConfigLoader(folder);
+            loader.readAll(PeerSettings.joinList(raw.resolve()), warnings);
             return loader;
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new BadConfig(firstLine(e));
         }
     }
 
-    /// Reads the archive's settings as given on a command line, without the rest of a
-    /// configuration.
-    public static ArchiveAccess archiveAccess(Map<String, String> settings) throws BadConfig {
-        return read(ConfigFactory.parseMap(settings, "--set"))
-                .archive(Path.of("").toAbsolutePath());
-    }
-
-    /// Checks single settings, as given on a command line, without the rest of a configuration.
-    public static void check(Map<String, String> settings) throws BadConfig {
-        for (var key : settings.keySet()) {
-            var setting = known(key, "");
-            setting.kind()
-                    .read(ConfigFactory.parseMap(Map.of(key, settings.get(key)), "--set"), key);
-        }
-    }
-
-    private void readAll() throws BadConfig {
+    private void readAll(Config config, Consumer<String> warnings) throws BadConfig {
         for (var entry : config.entrySet()) {
             var key = String.join(".", ConfigUtil.splitPath(entry.getKey()));
             known(key, " (" + entry.getValue().origin().description() + ")");
         }
+        var reader = new SettingReader(config, folder, warnings);
         for (var setting : NodeSettings.all().values()) {
-            read(setting);
+            if (config.hasPath(setting.key())) {
+                values.put(setting.key(), reader.read(setting));
+            } else if (setting.defaultValue() != null) {
+                var value = setting.kind().read(setting.defaultValue(), false);
+                values.put(setting.key(), Objects.requireNonNull(value));
+            }
+        }
+        var keyFile = file("archive.key_file");
+        if (keyFile != null && SecretFile.hasEditorBytes(keyFile)) {
+            warnings.accept(
+                    ("archive.key_file %s has a byte order mark, UTF-16 or carriage returns, which"
+                         + " version 0.3 took for a part of the key. When no node runs 0.3, replace"
+                         + " the file by a copy in plain UTF-8 that passes mainstay restore --check")
+                            .formatted(keyFile));
         }
     }
 
-    private NodeConfig build(Path folder, @Nullable Path file) throws BadConfig {
+    private NodeConfig build(@Nullable Path file) throws BadConfig {
         var listen = listen();
         return new NodeConfig(
                 text("node.name"),
@@ -108,20 +139,10 @@ public final class ConfigLoader {
                 limits(),
                 storage(),
                 new NodeConfig.Http(small("listen.http_connections")),
-                security(folder),
-                archive(folder),
-                cluster(folder),
+                security(),
+                archive(),
+                cluster(),
                 has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0);
-    }
-
-    private void read(NodeSetting setting) throws BadConfig {
-        var key = setting.key();
-        if (config.hasPath(key)) {
-            values.put(key, setting.kind().read(config, key));
-        } else if (setting.defaultValue() != null) {
-            var standard = ConfigFactory.parseMap(Map.of(key, setting.defaultValue()), "default");
-            values.put(key, setting.kind().read(standard, key));
-        }
     }
 
     private NodeConfig.Listen listen() throws BadConfig {
@@ -206,14 +227,14 @@ public final class ConfigLoader {
                 time("kv.watch_progress_interval"));
     }
 
-    private NodeConfig.Security security(Path folder) throws BadConfig {
+    private NodeConfig.Security security() throws BadConfig {
         return new NodeConfig.Security(
-                file(folder, "security.tls.certificate"),
-                file(folder, "security.tls.key"),
-                file(folder, "security.tls.client_ca"),
-                file(folder, "security.tls.member_ca"),
-                file(folder, "security.tls.revoked"),
-                file(folder, "security.hba_file"),
+                file("security.tls.certificate"),
+                file("security.tls.key"),
+                file("security.tls.client_ca"),
+                file("security.tls.member_ca"),
+                file("security.tls.revoked"),
+                file("security.hba_file"),
                 text("security.tls.http").equals("true"),
                 text("security.insecure").equals("true"),
                 text("security.tls.sql_optional").equals("true"),
@@ -221,28 +242,28 @@ public final class ConfigLoader {
                 !text("security.tls.required").equals("false"));
     }
 
-    private PeerSettings cluster(Path folder) throws BadConfig {
+    private PeerSettings cluster() throws BadConfig {
         int port = small("cluster.discovery_port");
         return new PeerSettings(
                 PeerSettings.parse(has("cluster.peers") ? text("cluster.peers") : "", port),
                 port,
-                file(folder, "cluster.secret_file"),
+                file("cluster.secret_file"),
                 text("cluster.create").equals("true"));
     }
 
-    private ArchiveAccess archive(Path folder) throws BadConfig {
+    private ArchiveAccess archive() throws BadConfig {
         return new ArchiveAccess(
-                file(folder, "archive.key_file"),
+                file("archive.key_file"),
                 text("archive.trial").equals("true"),
                 (String) values.get("archive.s3.endpoint"),
                 (String) values.get("archive.s3.region"),
                 has("archive.s3.path_style")
                         ? (Boolean) text("archive.s3.path_style").equals("true")
                         : null,
-                file(folder, "archive.s3.credentials_file"));
+                file("archive.s3.credentials_file"));
     }
 
-    private @Nullable Path file(Path folder, String key) throws BadConfig {
+    private @Nullable Path file(String key) throws BadConfig {
         return has(key) ? folder.resolve(text(key)).normalize() : null;
     }
 
@@ -301,6 +322,6 @@ public final class ConfigLoader {
     }
 
     private static String firstLine(ConfigException e) {
-        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        return String.valueOf(e.getMessage()).lines().findFirst().orElse("").replace("\\u0000", "");
     }
 }

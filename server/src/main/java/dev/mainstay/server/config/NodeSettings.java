@@ -53,7 +53,7 @@ public final class NodeSettings {
         all.add(
                 of(
                         "security.tls.sql_optional",
-                        new SettingType.Text("true|false", "true or false"),
+                        SettingType.flag(),
                         "false",
                         "Lets SQL clients on other machines connect without TLS. They still need a"
                                 + " password."));
@@ -70,7 +70,7 @@ public final class NodeSettings {
                         "Name of this node, unique in the cluster."),
                 of(
                         "node.directory",
-                        new SettingType.Text(".+", "a folder; relative to the configuration file"),
+                        SettingType.path("a folder; relative to the configuration file"),
                         "data",
                         "The data directory. No two nodes may share it."),
                 derived(
@@ -290,7 +290,7 @@ public final class NodeSettings {
     }
 
     private static List<NodeSetting> security() {
-        var file = new SettingType.Text(".+", "a PEM file; relative to the configuration file");
+        var file = SettingType.path("a PEM file; relative to the configuration file");
         return List.of(
                 derived(
                         "security.tls.certificate",
@@ -319,25 +319,25 @@ public final class NodeSettings {
                                 + " certificate is disconnected within a minute."),
                 of(
                         "security.tls.http",
-                        new SettingType.Text("true|false", "true or false"),
+                        SettingType.flag(),
                         "false",
                         "Makes the HTTP port speak only TLS. Configure the health"
                                 + " checks of load balancers to match."),
                 of(
                         "security.insecure",
-                        new SettingType.Text("true|false", "true or false"),
+                        SettingType.flag(),
                         "false",
                         "Lets this node listen beyond loopback without TLS. Anyone who"
                                 + " reaches it can then read and write all keys."),
                 derived(
                         "security.hba_file",
-                        new SettingType.Text(".+", "a file as PostgreSQL's pg_hba.conf"),
+                        SettingType.path("a file as PostgreSQL's pg_hba.conf"),
                         "this machine is trusted, others need a password",
                         "A pg_hba.conf: who may log in to SQL, from where, and how. The"
                                 + " file is reloaded when it changes."),
                 of(
                         "security.tls.required",
-                        new SettingType.Text("true|members|false", "true, members or false"),
+                        new SettingType.Text("true|members|false", "true, members or false", SettingType.Meaning.BOOLEAN),
                         "true",
                         "Requires TLS of other machines once this node has a"
                                 + " certificate. To turn on TLS in a running cluster, set false"

@@ -67,7 +67,7 @@ public record PeerSettings(
                                 + " nodes then form a cluster by themselves."),
                 new NodeSetting(
                         "cluster.secret_file",
-                        new SettingType.Text(".+", "a file"),
+                        SettingType.path("a file"),
                         null,
                         "none",
                         "A secret of at least 16 characters that all peers share. Whoever has it"
@@ -81,7 +81,7 @@ public record PeerSettings(
                                 + " is set."),
                 new NodeSetting(
                         "cluster.create",
-                        new SettingType.Text("true|false", "true or false"),
+                        SettingType.flag(),
                         "true",
                         "true",
                         "Lets the first peer create a new cluster when every peer answers that it"

@@ -1,8 +1,10 @@
 package dev.mainstay.server.config;
 
-import com.typesafe.config.Config;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import dev.mainstay.sql.setting.SettingUnits;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigRenderOptions;
 import java.time.Duration;
 
 /// What a setting's value may be: its type, unit and range.
@@ -10,7 +12,18 @@ sealed interface SettingType {
 
     /// @param pattern what the whole value must match
     /// @param range the pattern in words
-    record Text(String pattern, String range) implements SettingType {}
+    record Text(String pattern, String range, Meaning meaning) implements SettingType {
+        Text(String pattern, String range) {
+            this(pattern, range, Meaning.WORDS);
+        }
+    }
+
+    enum Meaning {
+        WORDS,
+        /// Each of PostgreSQL's spellings of a Boolean is read as `true` or `false`.
+        BOOLEAN,
+        PATH
+    }
 
     record Whole(long min, long max) implements SettingType {}
 
@@ -19,6 +32,14 @@ sealed interface SettingType {
 
     /// A duration, written with a unit: `300ms`, `24h`; a bare number counts milliseconds.
     record Time(Duration min, Duration max) implements SettingType {}
+
+    static Text flag() {
+        return new Text("true|false", "true or false", Meaning.BOOLEAN);
+    }
+
+    static Text path(String range) {
+        return new Text("[^\\x00\\n\\r]+", range, Meaning.PATH);
+    }
 
     default String type() {
         return switch (this) {
@@ -39,50 +60,56 @@ sealed interface SettingType {
         };
     }
 
-    /// Reads and validates the value at `key`: a [String], [Long] or [Duration].
-    default Object read(Config config, String key) throws BadConfig {
+    /// Returns a [String], [Long] or [Duration], or null if `text` is no valid value.
+    ///
+    /// HOCON and PostgreSQL disagree on `MB` and its like, which are powers of 1000 in HOCON. A
+    /// number that is valid in both has HOCON's meaning, as in all earlier versions, unless it
+    /// stood in PostgreSQL's single quotes.
+    default @Nullable Object read(String text, boolean isQuoted) {
+        if (this instanceof Text(var pattern, var _, var meaning)) {
+            var flag = meaning == Meaning.BOOLEAN ? SettingUnits.parseBoolean(text) : null;
+            var value = flag == null ? text : flag.toString();
+            return value.matches(pattern) ? value : null;
+        }
+        var hocon = readNumber(text, false);
+        var postgres = readNumber(text, true);
+        return hocon == null || (isQuoted && postgres != null) ? postgres : hocon;
+    }
+
+    private @Nullable Object readNumber(String text, boolean asPostgres) {
+        var hocon = ConfigFactory.parseMap(Map.of("value", text));
         try {
             return switch (this) {
-                case Text text -> {
-                    var value = config.getString(key);
-                    yield check(config, key, value, value.matches(text.pattern));
-                }
-                case Whole(var min, var max) -> {
-                    long value = config.getLong(key);
-                    yield check(config, key, value, min <= value && value <= max);
-                }
-                case Bytes(var min, var max) -> {
-                    long value = config.getBytes(key);
-                    yield check(config, key, value, min <= value && value <= max);
-                }
-                case Time(var min, var max) -> {
-                    var value = config.getDuration(key);
-                    boolean isInRange = min.compareTo(value) <= 0 && value.compareTo(max) <= 0;
-                    yield check(config, key, value, isInRange);
-                }
+                case Text _ -> null;
+                case Whole(var min, var max) ->
+                        within(asPostgres ? parse(text, null) : hocon.getLong("value"), min, max);
+                case Bytes(var min, var max) ->
+                        within(asPostgres ? parse(text, "B") : hocon.getBytes("value"), min, max);
+                case Time(var min, var max) ->
+                        within(
+                                asPostgres
+                                        ? Duration.ofMillis(parse(text, "ms"))
+                                        : hocon.getDuration("value"),
+                                min,
+                                max);
             };
-        } catch (ConfigException.WrongType | ConfigException.BadValue e) {
-            throw refusal(config, key);
+        } catch (ConfigException | IllegalArgumentException _) {
+            return null;
         }
     }
 
-    private Object check(Config config, String key, Object value, boolean isGood) throws BadConfig {
-        if (!isGood) {
-            throw refusal(config, key);
-        }
-        return value;
+    /// Returns -1, which is in no range, if the unit is unknown.
+    private static long parse(String text, @Nullable String base) {
+        double value = SettingUnits.parse(text, base, true);
+        return Double.isNaN(value) ? -1 : (long) Math.rint(value);
     }
 
-    private BadConfig refusal(Config config, String key) {
-        var value = config.getValue(key);
-        return new BadConfig(
-                "%s = %s (%s): must be a %s, %s"
-                        .formatted(
-                                key,
-                                value.render(ConfigRenderOptions.concise()),
-                                value.origin().description(),
-                                type(),
-                                range())
-                        .replace("a bytes", "a number of bytes"));
+    private static <T extends Comparable<T>> @Nullable T within(T value, T min, T max) {
+        return min.compareTo(value) <= 0 && value.compareTo(max) <= 0 ? value : null;
+    }
+
+    /// Returns what a refusal says of the valid values.
+    default String requirement() {
+        return "must be a %s, %s".formatted(this instanceof Bytes ? "number of bytes" : type(), range());
     }
 }

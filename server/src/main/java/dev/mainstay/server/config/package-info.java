@@ -2,6 +2,11 @@
 /// and [ConfigLoader] turns a file into a [NodeConfig]. [MemoryPlan] divides the node's memory, and
 /// [HeapOptions] tells the launcher the heap's part. [ArchiveAccess] has the settings for reaching
 /// an archive.
+///
+/// A value passes through [ConfigFile] (includes), [ConfigSyntax] (PostgreSQL's spellings as HOCON),
+/// [WrittenValue] (quotes), [SettingReader] (paths that earlier versions misread) and [SettingType]
+/// (units and ranges). [TextFile] reads every file that an operator writes, and [SecretFile] a file
+/// with one secret.
 @NullMarked
 package dev.mainstay.server.config;
 

@@ -2,6 +2,7 @@ package dev.mainstay.server.discovery;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.mainstay.server.config.SecretFile;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.net.HostAndPort;
@@ -78,14 +79,7 @@ public final class Discovery implements AutoCloseable {
         if (file == null) {
             throw new BadConfig("cluster.peers needs cluster.secret_file");
         }
-        // Editors add byte order marks and line ends. Latin-1 keeps every other byte as it is.
-        var text = Files.readString(file, ISO_8859_1).replaceFirst("^\\xEF\\xBB\\xBF", "").strip();
-        if (text.length() < SECRET_CHARS_MIN) {
-            throw new BadConfig(
-                    "the secret in %s has fewer than %d characters"
-                            .formatted(file, SECRET_CHARS_MIN));
-        }
-        return text.getBytes(ISO_8859_1);
+        return SecretFile.read(file, SECRET_CHARS_MIN).secret();
     }
 
     /// Waits until some peers have data, and returns them; or until this node must create the

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.postgresql.jdbcurlresolver.PgPassParser;
 
 /// Where a database is and how to log in, as libpq's options. Only [#withPassword] reveals the
 /// password. Immutable.
@@ -97,11 +96,11 @@ public final class ServerAddress {
             options.computeIfAbsent(
                     "password",
                     _ ->
-                            PgPassParser.getPassword(
+                            PasswordFile.find(PasswordFile.standard(), List.of(
                                     first.host(),
                                     Integer.toString(first.port()),
                                     address.database(),
-                                    address.user()));
+                                    address.user())));
         } catch (SqlException e) {
             throw malformed(side, e);
         }

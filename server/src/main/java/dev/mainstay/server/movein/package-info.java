@@ -1,7 +1,7 @@
 /// `mainstay move-in`: moves a database from a running PostgreSQL (the *source*) into a cluster
 /// (the *target*). It is a client of both, and runs in the command's process. Start at [MoveIn].
 ///
-/// - Talking to the servers: [ServerAddress], [SqlConnection], [MoveInFailure].
+/// - Talking to the servers: [ServerAddress], [PasswordFile], [SqlConnection], [MoveInFailure].
 /// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [RoleSteps].
 /// - What cannot be moved: [Findings], [SourceChecks], [SchemaLoad].
 /// - Rows: [Replication], [MoveState].

@@ -1,5 +1,6 @@
 package dev.mainstay.server.security;
 
+import dev.mainstay.server.config.TextFile;
 import dev.mainstay.consensus.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -85,7 +86,7 @@ final class PemFiles {
 
     static byte[] read(Path file) throws IOException {
         try {
-            return Files.readAllBytes(file);
+            return TextFile.readBytes(file);
         } catch (NoSuchFileException e) {
             throw new IOException("there is no file " + file, e);
         } catch (IOException e) {

@@ -102,7 +102,7 @@ final class SettingChecks {
     }
 
     private static String withoutOids(String value) {
-        if (!Boolean.FALSE.equals(SettingValueParser.parseBoolean(value))) {
+        if (!Boolean.FALSE.equals(SettingUnits.parseBoolean(value))) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
         }

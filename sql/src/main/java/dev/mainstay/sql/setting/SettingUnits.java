@@ -1,16 +1,18 @@
 package dev.mainstay.sql.setting;
 
+import java.util.Locale;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/// Converts and prints sizes and durations with units, such as `1.5GB` or `90s`.
-final class SettingUnits {
+/// Reads and prints the values of settings as PostgreSQL spells them: Booleans, numbers, and sizes
+/// and durations with units, such as `1.5GB` or `90s`.
+public final class SettingUnits {
 
-    static final String MEMORY_HINT =
+    private static final String MEMORY_HINT =
             "Valid units for this parameter are \"B\", \"kB\", \"MB\", \"GB\", and \"TB\".";
-    static final String TIME_HINT =
+    private static final String TIME_HINT =
             "Valid units for this parameter are \"us\", \"ms\", \"s\", \"min\", \"h\", and \"d\".";
 
     private static final String[] MEMORY = {"TB", "GB", "MB", "kB", "B"};
@@ -20,7 +22,95 @@ final class SettingUnits {
 
     private SettingUnits() {}
 
-    static boolean isMemory(String base) {
+    /// Parses a Boolean as PostgreSQL does, accepting any unambiguous prefix. Returns null if the
+    /// text is invalid.
+    public static @Nullable Boolean parseBoolean(String text) {
+        var word = text.toLowerCase(Locale.ROOT);
+        if (word.isEmpty()) {
+            return null;
+        }
+        if ("true".startsWith(word) || "yes".startsWith(word) || word.equals("on")) {
+            return true;
+        }
+        if ("false".startsWith(word) || "no".startsWith(word)) {
+            return false;
+        }
+        return switch (word) {
+            case "1" -> true;
+            case "0", "of", "off" -> false;
+            default -> null;
+        };
+    }
+
+    /// Parses a number with an optional unit.
+    ///
+    /// @param base the unit of the result, such as `kB` or `ms`; null if the number takes none
+    /// @param isWhole whether the number may be hexadecimal or octal
+    /// @return NaN if the unit is unknown
+    /// @throws NumberFormatException if the text is no number
+    public static double parse(String text, @Nullable String base, boolean isWhole) {
+        var trimmed = text.strip();
+        int end = numberEnd(trimmed, isWhole);
+        double value = parseNumber(trimmed.substring(0, end), isWhole);
+        var unit = trimmed.substring(end).strip();
+        if (unit.isEmpty()) {
+            return value;
+        }
+        if (base == null) {
+            throw new NumberFormatException(text);
+        }
+        return toBase(value, unit, base);
+    }
+
+    /// Returns the index after the number: digits, a point and an exponent. Integers may also be
+    /// hexadecimal or octal.
+    private static int numberEnd(String text, boolean isWhole) {
+        int i = 0;
+        if (i < text.length() && (text.charAt(i) == '-' || text.charAt(i) == '+')) {
+            i++;
+        }
+        if (isWhole && text.regionMatches(true, i, "0x", 0, 2)) {
+            i += 2;
+            while (i < text.length() && Character.digit(text.charAt(i), 16) >= 0) {
+                i++;
+            }
+            return i;
+        }
+        while (i < text.length() && (isDigit(text, i) || text.charAt(i) == '.')) {
+            i++;
+        }
+        if (i < text.length() && (text.charAt(i) == 'e' || text.charAt(i) == 'E')) {
+            int sign = i + 1;
+            if (sign < text.length() && (text.charAt(sign) == '-' || text.charAt(sign) == '+')) {
+                sign++;
+            }
+            if (isDigit(text, sign)) {
+                i = sign;
+                while (isDigit(text, i)) {
+                    i++;
+                }
+            }
+        }
+        return i;
+    }
+
+    private static boolean isDigit(String text, int i) {
+        return i < text.length() && text.charAt(i) >= '0' && text.charAt(i) <= '9';
+    }
+
+    private static double parseNumber(String number, boolean isWhole) {
+        boolean isHex = number.toLowerCase(Locale.ROOT).contains("0x");
+        if (isWhole && (isHex || number.chars().allMatch(c -> c != '.' && c != 'e' && c != 'E'))) {
+            return Long.decode(number);
+        }
+        return Double.parseDouble(number);
+    }
+
+    static String hint(String base) {
+        return isMemory(base) ? MEMORY_HINT : TIME_HINT;
+    }
+
+    private static boolean isMemory(String base) {
         return base.endsWith("B");
     }
 
@@ -50,14 +140,10 @@ final class SettingUnits {
         throw new IllegalArgumentException(base);
     }
 
-    /// Converts a number of `unit` to base units, or returns null if there is no such unit. A
+    /// Converts a number of `unit` to base units, or returns NaN if there is no such unit. A
     /// fraction is rounded to the next smaller unit: 30.1GB becomes a whole number of megabytes.
-    static @Nullable Double toBase(double number, String unit, String base) {
-        double factor = factor(unit, base);
-        if (Double.isNaN(factor)) {
-            return null;
-        }
-        double value = number * factor;
+    private static double toBase(double number, String unit, String base) {
+        double value = number * factor(unit, base);
         if (value == Math.rint(value)) {
             return value;
         }

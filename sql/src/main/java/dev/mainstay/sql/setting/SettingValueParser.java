@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads the text of a new value by the parameter's type, unit and range.
 final class SettingValueParser {
 
-    private static final int UNIT_LENGTH_MAX = 3;
 
     private SettingValueParser() {}
 
@@ -25,31 +24,11 @@ final class SettingValueParser {
     }
 
     private static String bool(String name, String text) {
-        var value = parseBoolean(text);
+        var value = SettingUnits.parseBoolean(text);
         if (value == null) {
             throw invalid("parameter \"" + name + "\" requires a Boolean value");
         }
         return value ? "on" : "off";
-    }
-
-    /// Parses a Boolean as PostgreSQL does, accepting any unambiguous prefix. Returns null if the
-    /// text is invalid.
-    static @Nullable Boolean parseBoolean(String text) {
-        var word = text.toLowerCase(Locale.ROOT);
-        if (word.isEmpty()) {
-            return null;
-        }
-        if ("true".startsWith(word) || "yes".startsWith(word) || word.equals("on")) {
-            return true;
-        }
-        if ("false".startsWith(word) || "no".startsWith(word)) {
-            return false;
-        }
-        return switch (word) {
-            case "1" -> true;
-            case "0", "of", "off" -> false;
-            default -> null;
-        };
     }
 
     private static String integer(Setting setting, String name, String text) {
@@ -100,76 +79,17 @@ final class SettingValueParser {
     }
 
     private static double number(Setting setting, String name, String text, boolean isWhole) {
-        var trimmed = text.strip();
-        int end = numberEnd(trimmed, isWhole);
+        var base = setting.unit();
         double value;
         try {
-            value = parse(trimmed.substring(0, end), isWhole);
+            value = SettingUnits.parse(text, base, isWhole);
         } catch (NumberFormatException e) {
             throw invalidValue(name, text);
         }
-        var unit = trimmed.substring(end).strip();
-        if (unit.isEmpty()) {
-            return value;
+        if (Double.isNaN(value) && base != null) {
+            throw invalidValue(name, text).withHint(SettingUnits.hint(base));
         }
-        var base = setting.unit();
-        if (base == null) {
-            throw invalidValue(name, text);
-        }
-        var converted =
-                unit.length() > UNIT_LENGTH_MAX ? null : SettingUnits.toBase(value, unit, base);
-        if (converted == null) {
-            throw invalidValue(name, text)
-                    .withHint(
-                            SettingUnits.isMemory(base)
-                                    ? SettingUnits.MEMORY_HINT
-                                    : SettingUnits.TIME_HINT);
-        }
-        return converted;
-    }
-
-    /// Returns the index after the number: digits, a point and an exponent. Integers may also be
-    /// hexadecimal or octal.
-    private static int numberEnd(String text, boolean isWhole) {
-        int i = 0;
-        if (i < text.length() && (text.charAt(i) == '-' || text.charAt(i) == '+')) {
-            i++;
-        }
-        if (isWhole && text.regionMatches(true, i, "0x", 0, 2)) {
-            i += 2;
-            while (i < text.length() && Character.digit(text.charAt(i), 16) >= 0) {
-                i++;
-            }
-            return i;
-        }
-        while (i < text.length() && (isDigit(text, i) || text.charAt(i) == '.')) {
-            i++;
-        }
-        if (i < text.length() && (text.charAt(i) == 'e' || text.charAt(i) == 'E')) {
-            int sign = i + 1;
-            if (sign < text.length() && (text.charAt(sign) == '-' || text.charAt(sign) == '+')) {
-                sign++;
-            }
-            if (isDigit(text, sign)) {
-                i = sign;
-                while (isDigit(text, i)) {
-                    i++;
-                }
-            }
-        }
-        return i;
-    }
-
-    private static boolean isDigit(String text, int i) {
-        return i < text.length() && text.charAt(i) >= '0' && text.charAt(i) <= '9';
-    }
-
-    private static double parse(String number, boolean isWhole) {
-        boolean isHex = number.toLowerCase(Locale.ROOT).contains("0x");
-        if (isWhole && (isHex || number.chars().allMatch(c -> c != '.' && c != 'e' && c != 'E'))) {
-            return Long.decode(number);
-        }
-        return Double.parseDouble(number);
+        return value;
     }
 
     private static String choice(Setting setting, String name, String text) {

@@ -1,12 +1,13 @@
 package dev.mainstay.server.admin.http;
 
+import java.util.Locale;
+import dev.mainstay.sql.setting.SettingUnits;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The query parameters of a health check.
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 record HealthQuery(OptionalLong lag, String replicationState, boolean hasTags) {
 
     static final HealthQuery NONE = new HealthQuery(OptionalLong.empty(), "", false);
-
-    private static final Pattern SIZE =
-            Pattern.compile("(\\d{1,15}) ?(B|kB|MB|GB|TB)?", Pattern.CASE_INSENSITIVE);
 
     /// Parses a query string; empty if a value is invalid.
     static Optional<HealthQuery> parse(@Nullable String raw) {
@@ -55,16 +53,14 @@ record HealthQuery(OptionalLong lag, String replicationState, boolean hasTags) {
         }
     }
 
-    /// Parses a size with PostgreSQL's units, such as `16MB`.
+    /// Parses a size with PostgreSQL's units in any case, such as `16MB`.
     private static OptionalLong bytes(String text) {
-        var size = SIZE.matcher(text);
-        if (!size.matches()) {
+        try {
+            var size = text.toUpperCase(Locale.ROOT).replace("KB", "kB");
+            double bytes = SettingUnits.parse(size, "B", false);
+            return bytes >= 0 ? OptionalLong.of((long) bytes) : OptionalLong.empty();
+        } catch (NumberFormatException _) {
             return OptionalLong.empty();
         }
-        long number = Long.parseLong(size.group(1));
-        var unit = size.group(2);
-        int power = unit == null ? 0 : "bkmgt".indexOf(Character.toLowerCase(unit.charAt(0)));
-        double bytes = number * Math.pow(1024, power);
-        return OptionalLong.of((long) Math.min(bytes, Long.MAX_VALUE));
     }
 }

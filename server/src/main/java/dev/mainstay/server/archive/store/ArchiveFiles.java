@@ -1,5 +1,8 @@
 package dev.mainstay.server.archive.store;
 
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.nio.file.NoSuchFileException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.github.luben.zstd.util.Native;
@@ -21,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// The files of an archive: compressed with Zstandard, checksummed, and encrypted if the node has a
 /// key. Files are streamed, so memory does not depend on their size. Thread-safe.
 public final class ArchiveFiles implements AutoCloseable {
+    /// The first file of each top folder, which exists as long as the folder does. A member that can
+    /// read it reaches the same archive as the folder's creator, and has the same key.
+    public static final String MARKER = "timeline";
+
     /// The fastest regular level, because the leader compresses the log beside its other work.
     private static final int COMPRESSION_LEVEL = 1;
 
@@ -29,6 +36,7 @@ public final class ArchiveFiles implements AutoCloseable {
     private final ArchiveUrl url;
     private final ObjectStore store;
     private final @Nullable ArchiveKey key;
+    private final Map<String, ArchiveKey> keysByFolder = new ConcurrentHashMap<>();
 
     /// Produces the bytes of a file.
     public interface Content {
@@ -90,10 +98,11 @@ public final class ArchiveFiles implements AutoCloseable {
 
     /// Writes a file durably. Readers see all of the file or nothing.
     public void write(String name, Content content) throws IOException {
+        var folderKey = keyFor(name);
         store.put(
                 name,
                 stored -> {
-                    var chunks = new ChunkOutput(stored, key, name);
+                    var chunks = new ChunkOutput(stored, folderKey, name);
                     try (var out =
                             new BufferedOutputStream(
                                     new ZstdOutputStreamNoFinalizer(chunks, COMPRESSION_LEVEL)
@@ -103,6 +112,24 @@ public final class ArchiveFiles implements AutoCloseable {
                     }
                     chunks.finish();
                 });
+    }
+
+    /// Returns the key for writing a file: the form of the key that its top folder's marker has.
+    /// Members that run the version which began the folder know no other form.
+    private @Nullable ArchiveKey keyFor(String name) throws IOException {
+        var marker = name.replaceFirst("/.*", "") + "/" + MARKER;
+        if (key == null || name.equals(marker)) {
+            return key;
+        }
+        if (!keysByFolder.containsKey(marker)) {
+            try (var in = chunks(marker, TransferMonitor.NONE)) {
+                keysByFolder.put(marker, Objects.requireNonNull(in.key()));
+            } catch (NoSuchFileException | WrongKeyException | DamagedFileException _) {
+                // The check of the timeline reports these.
+                return key;
+            }
+        }
+        return keysByFolder.get(marker);
     }
 
     /// Opens a file. `monitor` hears of the stored bytes, as [#list] counts them.
@@ -130,11 +157,12 @@ public final class ArchiveFiles implements AutoCloseable {
         }
     }
 
-    /// Returns a name that depends only on the content. With a key, the name does not let anybody
-    /// confirm a guess of the content.
-    public String nameOf(Content content) throws IOException {
+    /// Returns a name in a top folder that depends only on the content. With a key, the name does
+    /// not let anybody confirm a guess of the content.
+    public String nameOf(String folder, Content content) throws IOException {
+        var folderKey = keyFor(folder);
         var hash =
-                (key == null ? Hashing.sha256() : Hashing.hmacSha256(key.derive("name")))
+                (folderKey == null ? Hashing.sha256() : Hashing.hmacSha256(folderKey.derive("name")))
                         .newHasher();
         content.writeTo(Funnels.asOutputStream(hash));
         return hash.hash().toString();

@@ -1,5 +1,7 @@
 package dev.mainstay.server.archive.store;
 
+import java.util.List;
+import dev.mainstay.server.config.SecretFile;
 import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,20 +14,28 @@ final class ArchiveKey {
     private static final int CHARACTERS_MIN = 32;
 
     private final byte[] secret;
+    private final List<byte[]> savedForms;
 
-    private ArchiveKey(byte[] secret) {
+    private ArchiveKey(byte[] secret, List<byte[]> savedForms) {
         this.secret = secret;
+        this.savedForms = savedForms;
     }
 
-    /// Reads a key file. White space around the key does not count.
-    static ArchiveKey read(Path file) throws IOException {
-        var text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        if (text.length() < CHARACTERS_MIN) {
-            throw new IOException(
-                    "the key in %s has fewer than %d characters; make one with: openssl rand -hex 32"
-                            .formatted(file, CHARACTERS_MIN));
-        }
-        return new ArchiveKey(text.getBytes(StandardCharsets.ISO_8859_1));
+    static ArchiveKey read(Path path) throws IOException {
+        var file = SecretFile.read(path, CHARACTERS_MIN);
+        return new ArchiveKey(file.secret(), file.savedForms());
+    }
+
+    /// Returns the [form][SecretFile#savedForms] of this key that has the given fingerprint, or
+    /// this key if none has.
+    ArchiveKey formWith(long fingerprint) {
+        return fingerprint == fingerprint()
+                ? this
+                : savedForms.stream()
+                        .map(form -> new ArchiveKey(form, List.of()))
+                        .filter(key -> key.fingerprint() == fingerprint)
+                        .findFirst()
+                        .orElse(this);
     }
 
     /// Returns a number that tells keys apart and reveals nothing about them; never 0.

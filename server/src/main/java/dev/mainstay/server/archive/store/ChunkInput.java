@@ -10,6 +10,7 @@ final class ChunkInput extends InputStream {
     private final InputStream in;
     private final String url;
     private final TransferMonitor monitor;
+    private final @Nullable ArchiveKey key;
     private final ChunkCipher cipher;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private boolean isLast;
@@ -35,7 +36,8 @@ final class ChunkInput extends InputStream {
         if (magic != ChunkOutput.MAGIC) {
             throw new IOException(url + " was written by a newer version of Mainstay");
         }
-        if (fingerprint != (key == null ? 0 : key.fingerprint())) {
+        this.key = key == null ? null : key.formWith(fingerprint);
+        if (fingerprint != (this.key == null ? 0 : this.key.fingerprint())) {
             throw new ArchiveFiles.WrongKeyException(
                     url
                             + (key == null
@@ -45,7 +47,12 @@ final class ChunkInput extends InputStream {
                                             : " is encrypted with another key than that in"
                                                     + " archive.key_file"));
         }
-        cipher = new ChunkCipher(key, salt, name);
+        cipher = new ChunkCipher(this.key, salt, name);
+    }
+
+    /// Returns the form of the key with which the file was written.
+    @Nullable ArchiveKey key() {
+        return key;
     }
 
     @Override

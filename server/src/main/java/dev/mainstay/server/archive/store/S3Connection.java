@@ -1,5 +1,7 @@
 package dev.mainstay.server.archive.store;
 
+import java.util.regex.Pattern;
+import dev.mainstay.server.config.TextFile;
 import dev.mainstay.server.config.ArchiveAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +38,9 @@ final class S3Connection {
     private static final String KEY_ID = "AWS_ACCESS_KEY_ID";
     private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
     private static final String TOKEN = "AWS_SESSION_TOKEN";
+
+    private static final Pattern CREDENTIAL =
+            Pattern.compile("\\h*(?:export\\h+)?(\\w+)\\h*=\\h*(['\"]?)(.*?)\\2(?:\\h+[#;].*|\\h*)");
 
     private S3Connection() {}
 
@@ -123,18 +128,16 @@ final class S3Connection {
     }
 
     /// Returns the `name = value` lines of the profile `default`, or before any profile, with the
-    /// names in upper case.
+    /// names in upper case, and the values without quotes and comments.
     private static Map<String, String> readCredentials(Path file) throws IOException {
         var values = new HashMap<String, String>();
         boolean isDefault = true;
-        for (var line : Files.readAllLines(file)) {
-            int equals = line.indexOf('=');
+        for (var line : TextFile.read(file).lines().toList()) {
+            var credential = CREDENTIAL.matcher(line);
             if (line.strip().startsWith("[")) {
-                isDefault = line.strip().equals("[default]");
-            } else if (isDefault && equals > 0) {
-                values.put(
-                        line.substring(0, equals).strip().toUpperCase(Locale.ROOT),
-                        line.substring(equals + 1).strip());
+                isDefault = line.matches("\\h*\\[\\h*(profile\\h+)?default\\h*].*");
+            } else if (isDefault && credential.matches()) {
+                values.put(credential.group(1).toUpperCase(Locale.ROOT), credential.group(3));
             }
         }
         return values;

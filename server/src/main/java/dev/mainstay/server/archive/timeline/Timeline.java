@@ -37,10 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// A file never changes, and its name determines its content. So two members that write at once do
 /// no harm. Thread-safe.
 public final class Timeline {
-    /// The file that exists as long as the timeline does. A member that can read it reaches the
-    /// same archive as the timeline's creator, and has the same key.
-    private static final String MARKER = "timeline";
-
     private static final String TRIAL = "-trial";
     private static final Pattern NAME =
             Pattern.compile("[0-9a-f]{16}-[0-9]{8}T[0-9]{9}Z(" + TRIAL + ")?");
@@ -73,7 +69,7 @@ public final class Timeline {
                         + CREATED.format(Instant.now())
                         + (isTrial ? TRIAL : "");
         var timeline = new Timeline(files, name);
-        timeline.touch(MARKER);
+        timeline.touch(ArchiveFiles.MARKER);
         return timeline;
     }
 
@@ -110,7 +106,7 @@ public final class Timeline {
     ///
     /// @throws NoSuchFileException if the timeline does not exist
     public void checkAccess() throws IOException {
-        files.check(path(MARKER), TransferMonitor.NONE);
+        files.check(path(ArchiveFiles.MARKER), TransferMonitor.NONE);
     }
 
     /// Writes an empty file, whose name says all.
@@ -207,7 +203,7 @@ public final class Timeline {
 
     /// Returns the [RestorePoint#nameHash] of a name.
     public String hashOf(String pointName) throws IOException {
-        return files.nameOf(out -> out.write(pointName.getBytes(StandardCharsets.UTF_8)));
+        return files.nameOf(name, out -> out.write(pointName.getBytes(StandardCharsets.UTF_8)));
     }
 
     /// Archives the entries of `log` after index `after`, up to the position of `end`.

@@ -92,14 +92,13 @@ public final class ClusterCommand {
     /// Checks the settings of `--set`, and makes the paths of the archive's files absolute.
     public static Map<String, String> checked(Map<String, String> settings)
             throws CommandFailure, BadConfig {
-        ConfigLoader.check(settings);
+        var checked = new TreeMap<>(ConfigLoader.check(settings));
         for (var key : settings.keySet()) {
             if (key.startsWith("node.") || key.endsWith("_port")) {
                 throw new CommandFailure(
                         key + " differs from node to node and cannot be given for all");
             }
         }
-        var checked = new TreeMap<>(settings);
         checked.replaceAll((key, value) ->
                 key.matches("archive\\..*_file")
                         ? Path.of(value).toAbsolutePath().toString()

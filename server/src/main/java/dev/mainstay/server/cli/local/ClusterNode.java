@@ -37,7 +37,7 @@ public final class ClusterNode {
     /// @param launch null when no process will be started
     ClusterNode(Path folder, @Nullable LaunchCommand launch) throws BadConfig {
         this.folder = folder;
-        this.config = ConfigLoader.load(folder.resolve("node.conf"));
+        this.config = ConfigLoader.load(folder.resolve("node.conf"), _ -> {});
         this.memory = ConfigLoader.planMemory(folder.resolve("node.conf"), false);
         this.launch = launch;
     }

@@ -3,7 +3,7 @@
 /// - The node's code, as commands see it: [NodeStarter], [BootstrapOptions], [StartRefused],
 ///   [NoNodes].
 /// - Every start: [DirectoryLock], [PortCheck], [OwnCertificates]; [SettingsCommand] lists the
-///   settings.
+///   settings, and [ReadTextCommand] reads a secret for the container image.
 /// - The first start: [JoinFiles], [PeerJoin], [DiscoverCommand], [StandbySource].
 /// - The first start after a lost majority: [RecoverCommand].
 @NullMarked

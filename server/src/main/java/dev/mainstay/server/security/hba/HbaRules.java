@@ -1,5 +1,6 @@
 package dev.mainstay.server.security.hba;
 
+import dev.mainstay.server.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
     /// Reads a file, including its invalid rules; see [#firstError].
     public static HbaRules read(Path file) throws IOException {
         try {
-            return parse(Files.readString(file), file);
+            return parse(TextFile.read(file), file);
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + e, e);
         }

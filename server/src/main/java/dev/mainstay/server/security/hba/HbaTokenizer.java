@@ -1,5 +1,6 @@
 package dev.mainstay.server.security.hba;
 
+import dev.mainstay.server.config.TextFile;
 import dev.mainstay.server.security.hba.HbaRule.Word;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ final class HbaTokenizer {
         }
         String text;
         try {
-            text = Files.readString(file);
+            text = TextFile.read(file);
         } catch (IOException e) {
             var why =
                     e instanceof NoSuchFileException

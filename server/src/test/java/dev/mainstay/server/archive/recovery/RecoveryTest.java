@@ -153,7 +153,7 @@ class RecoveryTest implements RecoveryProgress {
                         new StateFile(
                                 path.getFileName().toString(),
                                 Files.size(path),
-                                into.files().nameOf(out -> Files.copy(path, out)));
+                                into.files().nameOf(into.name(), out -> Files.copy(path, out)));
                 into.files().write(into.path(file.storedName()), out -> Files.copy(path, out));
                 parts.add(file);
             }

@@ -94,8 +94,8 @@ class ArchiveFilesTest {
                         Files.readString(
                                 folder.resolve("archive/t/secret"), StandardCharsets.ISO_8859_1))
                 .doesNotContain("secret row");
-        assertThat(open("k").nameOf(out -> out.write(TEXT)))
-                .isNotEqualTo(open(null).nameOf(out -> out.write(TEXT)));
+        assertThat(open("k").nameOf("t", out -> out.write(TEXT)))
+                .isNotEqualTo(open(null).nameOf("t", out -> out.write(TEXT)));
         assertThatThrownBy(() -> read(open(null), "t/secret"))
                 .hasMessageContaining("archive.key_file is not set");
         assertThatThrownBy(() -> read(open("other"), "t/secret"))
