@@ -68,6 +68,14 @@ class FormatThreeTest implements RecoveryProgress {
     }
 
     @Test
+    void theDataDirectory_opensWhereTheReleaseTookAQuotedPathToBe() throws Exception {
+        OldData.unpack("/formats/3/data.zip", folder.resolve("'/srv/data'"));
+        node = InProcessNode.configure(folder, "n0", "node.directory = '/srv/data'");
+        assertThat(node.config().directory()).startsWith(folder.resolve("'"));
+        checkWhole(false, "1");
+    }
+
+    @Test
     void theBackup_restoresWhole() throws Exception {
         OldData.unpack("/formats/3/backup.zip", folder);
         restore(InitialState.ofBackup(folder.resolve("backup")));

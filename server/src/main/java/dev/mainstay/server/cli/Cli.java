@@ -1,10 +1,10 @@
 package dev.mainstay.server.cli;
 
-import dev.mainstay.server.cli.start.ReadTextCommand;
 import dev.mainstay.server.cli.local.ClusterCommand;
 import dev.mainstay.server.cli.start.DiscoverCommand;
 import dev.mainstay.server.cli.start.NoNodes;
 import dev.mainstay.server.cli.start.NodeStarter;
+import dev.mainstay.server.cli.start.ReadTextCommand;
 import dev.mainstay.server.cli.start.RecoverCommand;
 import dev.mainstay.server.cli.start.ServerCommand;
 import dev.mainstay.server.cli.start.SettingsCommand;
@@ -80,7 +80,8 @@ public final class Cli {
                         .addSubcommand(new RecoverCommand(starter))
                         .addSubcommand(new MoveInCommand())
                         .addSubcommand(new SettingsCommand())
-                        .addSubcommand(new DiscoverCommand()).addSubcommand(new ReadTextCommand())
+                        .addSubcommand(new DiscoverCommand())
+                        .addSubcommand(new ReadTextCommand())
                         .addSubcommand(new WarmupCommand(starter));
         commands.getCommandSpec()
                 .version(

@@ -20,12 +20,22 @@ import org.jspecify.annotations.Nullable;
 /// [TextFile] and [ConfigSyntax], which the HOCON library's own includer would skip.
 ///
 /// @param path the file whose `include` lines this object follows
+/// @param depth the number of includes that led to the file
 /// @param standard the library's includer, for URLs
-record ConfigFile(Path path, @Nullable ConfigIncluder standard)
+record ConfigFile(Path path, int depth, @Nullable ConfigIncluder standard)
         implements ConfigIncluder, ConfigIncluderFile {
+
+    private static final int DEPTH_MAX = 50;
 
     /// @throws ConfigException if a file is unreadable or malformed
     static Config parse(Path file) {
+        return parse(file, 0);
+    }
+
+    private static Config parse(Path file, int depth) {
+        if (depth > DEPTH_MAX) {
+            throw new ConfigException.Generic(file + " includes itself");
+        }
         if (isOtherFormat(file) || !Files.exists(file)) {
             // Without this option a missing file is an empty configuration.
             var options = ConfigParseOptions.defaults().setAllowMissing(false);
@@ -36,7 +46,7 @@ record ConfigFile(Path path, @Nullable ConfigIncluder standard)
                     ConfigSyntax.toHocon(TextFile.read(file)),
                     ConfigParseOptions.defaults()
                             .setOriginDescription(file.toString())
-                            .setIncluder(new ConfigFile(file, null)));
+                            .setIncluder(new ConfigFile(file, depth, null)));
         } catch (IOException e) {
             throw new ConfigException.Generic("cannot read %s: %s".formatted(file, e), e);
         }
@@ -48,7 +58,7 @@ record ConfigFile(Path path, @Nullable ConfigIncluder standard)
 
     @Override
     public ConfigIncluder withFallback(ConfigIncluder fallback) {
-        return new ConfigFile(path, fallback);
+        return new ConfigFile(path, depth, fallback);
     }
 
     @Override
@@ -66,7 +76,8 @@ record ConfigFile(Path path, @Nullable ConfigIncluder standard)
         for (var extension : extensions) {
             var file = Path.of(name + extension);
             if (Files.isRegularFile(file) && Files.isReadable(file)) {
-                found = found == null ? parse(file) : found.withFallback(parse(file));
+                var included = parse(file, depth + 1);
+                found = found == null ? included : found.withFallback(included);
             }
         }
         // The library knows whether the file was required.

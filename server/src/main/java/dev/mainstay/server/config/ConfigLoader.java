@@ -1,8 +1,5 @@
 package dev.mainstay.server.config;
 
-import java.util.TreeMap;
-import java.util.Objects;
-import java.util.function.Consumer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -13,18 +10,16 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a node's configuration file and validates every value. Each error is one line.
 public final class ConfigLoader {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
-
-    /// For commands, whose standard output may be read by a script.
-    @SuppressWarnings("SystemOut")
-    private static final Consumer<String> STANDARD_ERROR =
-            warning -> System.err.println("warning: " + warning);
 
     private final Path folder;
     private final Map<String, Object> values = new HashMap<>();
@@ -34,7 +29,7 @@ public final class ConfigLoader {
     }
 
     public static NodeConfig load(Path file) throws BadConfig {
-        return load(file, STANDARD_ERROR);
+        return load(file, ConfigLoader::printWarning);
     }
 
     /// @param warnings hears of each value that the operator should correct
@@ -60,7 +55,7 @@ public final class ConfigLoader {
     /// configuration.
     public static ArchiveAccess archiveAccess(Map<String, String> settings) throws BadConfig {
         var raw = ConfigFactory.parseMap(settings, "--set");
-        return read(raw, Path.of("").toAbsolutePath(), STANDARD_ERROR).archive();
+        return read(raw, Path.of("").toAbsolutePath(), ConfigLoader::printWarning).archive();
     }
 
     /// Checks single settings, as given on a command line, without the rest of a configuration.
@@ -73,7 +68,11 @@ public final class ConfigLoader {
             var value = new SettingReader(raw, Path.of("").toAbsolutePath(), _ -> {}).read(setting);
             var written = new WrittenValue(raw, key);
             // Without its quotes, `1GB` would be another number.
-            checked.put(key, written.isQuoted() && value instanceof Long ? value.toString() : written.text());
+            checked.put(
+                    key,
+                    written.isQuoted() && value instanceof Long
+                            ? value.toString()
+                            : written.text());
         }
         return checked;
     }
@@ -121,7 +120,8 @@ public final class ConfigLoader {
             warnings.accept(
                     ("archive.key_file %s has a byte order mark, UTF-16 or carriage returns, which"
                          + " version 0.3 took for a part of the key. When no node runs 0.3, replace"
-                         + " the file by a copy in plain UTF-8 that passes mainstay restore --check")
+                         + " the file by a copy in plain UTF-8 that passes mainstay restore"
+                         + " --check")
                             .formatted(keyFile));
         }
     }
@@ -314,6 +314,12 @@ public final class ConfigLoader {
             throw new BadConfig(key + " would be " + otherwise + ": lower listen.sql_port");
         }
         return has(key) ? small(key) : otherwise;
+    }
+
+    /// Prints to the standard error, because a script may read a command's standard output.
+    @SuppressWarnings("SystemOut")
+    private static void printWarning(String warning) {
+        System.err.println("warning: " + warning);
     }
 
     private static String cause(ConfigException e) {

@@ -47,7 +47,9 @@ final class ConfigSyntax {
     /// runs into a setting is a mistake, which HOCON reports.
     private static final Pattern NOT_HOCON =
             Pattern.compile(
-                    "(?![\\w.]*=|.*\\h.*=|.*:\\h)(?:" + WrittenValue.ANY_QUOTE + "|.*[:@=+?!*&^]).*");
+                    "(?![\\w.]*=|.*\\h.*=|.*:\\h)(?:"
+                            + WrittenValue.ANY_QUOTE
+                            + "|.*[:@=+?!*&^]).*");
 
     private enum Position {
         NAME,

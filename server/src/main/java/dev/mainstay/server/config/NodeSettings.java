@@ -337,7 +337,10 @@ public final class NodeSettings {
                                 + " file is reloaded when it changes."),
                 of(
                         "security.tls.required",
-                        new SettingType.Text("true|members|false", "true, members or false", SettingType.Meaning.BOOLEAN),
+                        new SettingType.Text(
+                                "true|members|false",
+                                "true, members or false",
+                                SettingType.Meaning.BOOLEAN),
                         "true",
                         "Requires TLS of other machines once this node has a"
                                 + " certificate. To turn on TLS in a running cluster, set false"

@@ -24,7 +24,8 @@ record SettingReader(Config config, Path folder, Consumer<String> warnings) {
         var kind = setting.kind();
         try {
             var written = new WrittenValue(config, setting.key());
-            return kind instanceof SettingType.Text text && text.meaning() == SettingType.Meaning.PATH
+            return kind instanceof SettingType.Text text
+                            && text.meaning() == SettingType.Meaning.PATH
                     ? path(setting, written)
                     : value(kind, written);
         } catch (ConfigException.WrongType _) {
@@ -76,7 +77,9 @@ record SettingReader(Config config, Path folder, Consumer<String> warnings) {
             advice = ", or stop the node and move what is there to " + meant;
         } catch (BadConfig | InvalidPathException e) {
             if (used == null) {
-                throw e instanceof BadConfig bad ? bad : written.refusal(String.valueOf(e.getMessage()));
+                throw e instanceof BadConfig bad
+                        ? bad
+                        : written.refusal(String.valueOf(e.getMessage()));
             }
             advice = "";
         }
@@ -91,7 +94,8 @@ record SettingReader(Config config, Path folder, Consumer<String> warnings) {
         return used.toString();
     }
 
-    /// Returns the path that HOCON's reading names, if a node's data or the setting's file is there.
+    /// Returns the path that HOCON's reading names, if a node's data or the setting's file is
+    /// there.
     private @Nullable Path usedPath(String key, @Nullable String hoconText) {
         if (hoconText == null || hoconText.isEmpty()) {
             return null;

@@ -1,11 +1,11 @@
 package dev.mainstay.server.config;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import dev.mainstay.sql.setting.SettingUnits;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import dev.mainstay.sql.setting.SettingUnits;
 import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// What a setting's value may be: its type, unit and range.
 sealed interface SettingType {
@@ -110,6 +110,7 @@ sealed interface SettingType {
 
     /// Returns what a refusal says of the valid values.
     default String requirement() {
-        return "must be a %s, %s".formatted(this instanceof Bytes ? "number of bytes" : type(), range());
+        return "must be a %s, %s"
+                .formatted(this instanceof Bytes ? "number of bytes" : type(), range());
     }
 }

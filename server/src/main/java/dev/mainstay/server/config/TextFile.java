@@ -39,7 +39,8 @@ public final class TextFile {
     static byte[] normalize(byte[] bytes) {
         // Latin-1 keeps every byte as it is.
         var text = new String(toUtf8(bytes), ISO_8859_1).replaceFirst("^(\\xEF\\xBB\\xBF)+", "");
-        boolean isText = !CONTROL.matcher(text).find() && Utf8.isWellFormed(text.getBytes(ISO_8859_1));
+        boolean isText =
+                !CONTROL.matcher(text).find() && Utf8.isWellFormed(text.getBytes(ISO_8859_1));
         return (isText ? withLineFeeds(text) : text).getBytes(ISO_8859_1);
     }
 
@@ -52,7 +53,8 @@ public final class TextFile {
         for (var charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
             try {
                 var text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-                if (text.matches("(?s)(\uFEFF.{0,3})?\\p{ASCII}{2}.*") && !CONTROL.matcher(text).find()) {
+                if (text.matches("(?s)(\uFEFF.{0,3})?\\p{ASCII}{2}.*")
+                        && !CONTROL.matcher(text).find()) {
                     return text.getBytes(UTF_8);
                 }
             } catch (CharacterCodingException _) {

@@ -1,20 +1,17 @@
 package dev.mainstay.server.discovery;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import dev.mainstay.server.config.SecretFile;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.net.HostAndPort;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.config.SecretFile;
 import dev.mainstay.server.security.CertificateAuthority;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -18,7 +18,9 @@ final class PasswordFile {
     /// Returns the file that `PGPASSFILE` names, or else `~/.pgpass`.
     static Path standard() {
         var named = System.getenv().getOrDefault("PGPASSFILE", "");
-        return named.isBlank() ? Path.of(System.getProperty("user.home"), ".pgpass") : Path.of(named);
+        return named.isBlank()
+                ? Path.of(System.getProperty("user.home"), ".pgpass")
+                : Path.of(named);
     }
 
     /// Returns the password of the first line that matches a host, port, database and user. Null if
@@ -28,7 +30,8 @@ final class PasswordFile {
             for (var text : TextFile.read(file).lines().toList()) {
                 var line = LINE.matcher(text.strip());
                 if (line.matches()
-                        && IntStream.range(0, 4).allMatch(i -> matches(line.group(i + 1), wanted.get(i)))) {
+                        && IntStream.range(0, 4)
+                                .allMatch(i -> matches(line.group(i + 1), wanted.get(i)))) {
                     return unescape(line.group(5));
                 }
             }

@@ -96,11 +96,13 @@ public final class ServerAddress {
             options.computeIfAbsent(
                     "password",
                     _ ->
-                            PasswordFile.find(PasswordFile.standard(), List.of(
-                                    first.host(),
-                                    Integer.toString(first.port()),
-                                    address.database(),
-                                    address.user())));
+                            PasswordFile.find(
+                                    PasswordFile.standard(),
+                                    List.of(
+                                            first.host(),
+                                            Integer.toString(first.port()),
+                                            address.database(),
+                                            address.user())));
         } catch (SqlException e) {
             throw malformed(side, e);
         }

@@ -1,7 +1,7 @@
 package dev.mainstay.server.security;
 
-import dev.mainstay.server.config.TextFile;
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.config.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

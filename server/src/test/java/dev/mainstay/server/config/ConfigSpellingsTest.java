@@ -48,7 +48,8 @@ class ConfigSpellingsTest {
         assertDirectory("node { directory = 'x', name = 'b' }", "x");
         assertDirectory("node.directory =\n  'x'", "x");
         assertDirectory("node.name = 'b'\nnode.directory = /srv/${node.name}/x", "/srv/b/x");
-        assertThat(load("cluster.peers = ['a:1', b:2]").cluster().peers()).hasToString("[a:1, b:2]");
+        assertThat(load("cluster.peers = ['a:1', b:2]").cluster().peers())
+                .hasToString("[a:1, b:2]");
         assertThat(load("cluster.peers = 'a, b:2'").cluster().peers()).hasToString("[a:7404, b:2]");
     }
 
@@ -129,8 +130,9 @@ class ConfigSpellingsTest {
                         "node { name = b }//a comment",
                         "node.name = b//a comment",
                         "node.directory = null",
-                        "cluster.peers = [\n a//first\n \"b:1\", c # it's last\n]\ncluster.peers += d",
-                        "disk.reserve = 1 GB\nlog.kept_bytes = 1.5M\nha.history_retention = 2 days",
+                        "cluster.peers = [\n a//first\n \"b:1\", c # it's last\n]",
+"cluster.peers = [a]\ncluster.peers += d",
+"disk.reserve = 1 GB\nlog.kept_bytes = 1.5M\nha.history_retention = 2 days",
                         "kv.request_timeout = 1500\nlog.kept_entries = 1e+3",
                         "include \"more\"\ninclude \"missing.conf\"",
                         "include required( \"more.conf\" )",

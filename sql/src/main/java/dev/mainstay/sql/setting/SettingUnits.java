@@ -1,9 +1,9 @@
 package dev.mainstay.sql.setting;
 
-import java.util.Locale;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and prints the values of settings as PostgreSQL spells them: Booleans, numbers, and sizes

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /// Reads the text of a new value by the parameter's type, unit and range.
 final class SettingValueParser {
 
-
     private SettingValueParser() {}
 
     /// Returns the value in the setting's base unit. `name` is the setting's name as the user wrote

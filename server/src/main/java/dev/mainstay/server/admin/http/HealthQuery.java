@@ -1,10 +1,10 @@
 package dev.mainstay.server.admin.http;
 
-import java.util.Locale;
 import dev.mainstay.sql.setting.SettingUnits;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

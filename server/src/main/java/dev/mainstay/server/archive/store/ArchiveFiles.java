@@ -1,8 +1,5 @@
 package dev.mainstay.server.archive.store;
 
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.nio.file.NoSuchFileException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.github.luben.zstd.util.Native;
@@ -16,16 +13,19 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The files of an archive: compressed with Zstandard, checksummed, and encrypted if the node has a
 /// key. Files are streamed, so memory does not depend on their size. Thread-safe.
 public final class ArchiveFiles implements AutoCloseable {
-    /// The first file of each top folder, which exists as long as the folder does. A member that can
-    /// read it reaches the same archive as the folder's creator, and has the same key.
+    /// The first file of each top folder, which exists as long as the folder does. A member that
+    /// can read it reaches the same archive as the folder's creator, and has the same key.
     public static final String MARKER = "timeline";
 
     /// The fastest regular level, because the leader compresses the log beside its other work.
@@ -162,7 +162,9 @@ public final class ArchiveFiles implements AutoCloseable {
     public String nameOf(String folder, Content content) throws IOException {
         var folderKey = keyFor(folder);
         var hash =
-                (folderKey == null ? Hashing.sha256() : Hashing.hmacSha256(folderKey.derive("name")))
+                (folderKey == null
+                                ? Hashing.sha256()
+                                : Hashing.hmacSha256(folderKey.derive("name")))
                         .newHasher();
         content.writeTo(Funnels.asOutputStream(hash));
         return hash.hash().toString();

@@ -1,13 +1,12 @@
 package dev.mainstay.server.archive.store;
 
-import java.util.List;
-import dev.mainstay.server.config.SecretFile;
 import com.google.common.hash.Hashing;
+import dev.mainstay.server.config.SecretFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The secret that encrypts an archive. Each use derives a key of its own from the secret.
 final class ArchiveKey {

@@ -1,18 +1,17 @@
 package dev.mainstay.server.archive.store;
 
-import java.util.regex.Pattern;
-import dev.mainstay.server.config.TextFile;
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.config.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -40,7 +39,8 @@ final class S3Connection {
     private static final String TOKEN = "AWS_SESSION_TOKEN";
 
     private static final Pattern CREDENTIAL =
-            Pattern.compile("\\h*(?:export\\h+)?(\\w+)\\h*=\\h*(['\"]?)(.*?)\\2(?:\\h+[#;].*|\\h*)");
+            Pattern.compile(
+                    "\\h*(?:export\\h+)?(\\w+)\\h*=\\h*(['\"]?)(.*?)\\2(?:\\h+[#;].*|\\h*)");
 
     private S3Connection() {}
 

@@ -2,7 +2,6 @@ package dev.mainstay.server.security.hba;
 
 import dev.mainstay.server.config.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.mainstay.server.security.hba;
 import dev.mainstay.server.config.TextFile;
 import dev.mainstay.server.security.hba.HbaRule.Word;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.config.SavedAs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,40 @@ class ArchiveFilesTest {
         return ArchiveFiles.open(
                 "file://" + folder + "/archive",
                 new ArchiveAccess(file, false, null, null, null, null));
+    }
+
+    /// Version 0.3 wrote each resource as `t/timeline`, with a key of 32 letters k that was saved
+    /// in the named way. Its content is the name that 0.3 gave to empty content.
+    @Test
+    void aTimelineWhoseKeyHadAnEditorsBytes_opensWithEachCopyOfTheKey_andGoesOn()
+            throws IOException {
+        var timeline = Files.createDirectories(folder.resolve("archive/t"));
+        var access = new ArchiveAccess(folder.resolve("key"), false, null, null, null, null);
+        for (var written : List.of(SavedAs.BYTE_ORDER_MARK, SavedAs.POWERSHELL)) {
+            try (var in = getClass().getResourceAsStream("/formats/3-keys/" + written)) {
+                Files.write(timeline.resolve("timeline"), in.readAllBytes());
+            }
+            for (var copy : SavedAs.values()) {
+                copy.write(folder.resolve("key"), "k".repeat(32) + "\n");
+                try (var files = ArchiveFiles.open("file://" + folder + "/archive", access)) {
+                    files.write("t/next", out -> out.write(TEXT));
+                    files.write("new/timeline", _ -> {});
+
+                    assertThat(read(files, "t/timeline"))
+                            .asString(StandardCharsets.UTF_8)
+                            .isEqualTo(files.nameOf("t", _ -> {}));
+                    assertThat(read(files, "t/next")).isEqualTo(TEXT);
+                    assertThat(fingerprint("t/next"))
+                            .isEqualTo(fingerprint("t/timeline"))
+                            .isNotEqualTo(fingerprint("new/timeline"));
+                }
+            }
+            assertThatThrownBy(() -> read(open("x"), "t/next")).hasMessageContaining("another key");
+        }
+    }
+
+    private long fingerprint(String name) throws IOException {
+        return ByteBuffer.wrap(Files.readAllBytes(folder.resolve("archive/" + name))).getLong(4);
     }
 
     static byte[] read(ArchiveFiles files, String name) throws IOException {
