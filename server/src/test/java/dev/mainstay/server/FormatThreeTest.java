@@ -55,9 +55,11 @@ class FormatThreeTest implements RecoveryProgress {
         node = InProcessNode.configure(folder, "n0");
     }
 
+    /// The release took the quotes for a part of the path, and put its data there.
     @Test
     void theDataDirectory_opensWhole() throws Exception {
-        OldData.unpack("/formats/3/data.zip", node.config().directory());
+        OldData.unpack("/formats/3/data.zip", folder.resolve("'n0'"));
+        node = InProcessNode.configure(folder, "n0", "node.directory = 'n0'");
         checkWhole(false, "1");
         try (var _ = Node.start(node.config())) {
             awaitRebuiltIndexes();
@@ -65,14 +67,6 @@ class FormatThreeTest implements RecoveryProgress {
                 checkRenamedLabels(connection);
             }
         }
-    }
-
-    @Test
-    void theDataDirectory_opensWhereTheReleaseTookAQuotedPathToBe() throws Exception {
-        OldData.unpack("/formats/3/data.zip", folder.resolve("'/srv/data'"));
-        node = InProcessNode.configure(folder, "n0", "node.directory = '/srv/data'");
-        assertThat(node.config().directory()).startsWith(folder.resolve("'"));
-        checkWhole(false, "1");
     }
 
     @Test

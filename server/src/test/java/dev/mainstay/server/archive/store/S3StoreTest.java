@@ -5,8 +5,8 @@ import static dev.mainstay.server.archive.store.ArchiveFilesTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.server.config.SavedAs;
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.config.SavedAs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -78,7 +78,8 @@ class S3StoreTest {
             assertThatThrownBy(() -> files.write("t/f", _ -> {}))
                     .hasMessage("s3://bucket/t/f: the server answers 403 SignatureDoesNotMatch");
         }
-        var quoted = Files.readString(server.credentials()).replaceAll("= *(\\S+)", "= '$1' # ours");
+        var quoted =
+                Files.readString(server.credentials()).replaceAll("= *(\\S+)", "= '$1' # ours");
         var saved = SavedAs.POWERSHELL.write(folder.resolve("saved"), quoted);
         try (var files = open("s3://bucket/some/prefix", server, saved)) {
             assertThat(files.folders()).containsExactly("t");
