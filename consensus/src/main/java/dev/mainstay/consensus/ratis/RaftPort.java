@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.ThrottledWarnings;
+import dev.mainstay.support.Deadline;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -74,7 +75,7 @@ final class RaftPort implements RaftServerRpc {
     private static final int GREETING_MILLIS_MAX = 3_000;
 
     /// The interval of "still working" keepalives.
-    private static final long WORKING_NANOS = 1_000_000_000;
+    private static final Duration WORKING_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration VOTE_TIMEOUT = Duration.ofMillis(500);
     private static final long RETRY_NANOS = 100_000_000;
@@ -259,7 +260,7 @@ final class RaftPort implements RaftServerRpc {
             throws IOException {
         // Grow the buffer only as data arrives, since anybody can claim a large length.
         var request = new byte[Math.min(length, BUFFER_BYTES)];
-        long told = System.nanoTime();
+        var nextNotice = Deadline.in(WORKING_INTERVAL);
         int size = 0;
         while (size < length) {
             if (size == request.length) {
@@ -268,9 +269,9 @@ final class RaftPort implements RaftServerRpc {
             int piece = Math.min(request.length - size, BUFFER_BYTES);
             in.readFully(request, size, piece);
             size += piece;
-            if (System.nanoTime() - told > WORKING_NANOS) {
+            if (nextNotice.hasPassed()) {
                 to.write(WireFormat.working());
-                told = System.nanoTime();
+                nextNotice = Deadline.in(WORKING_INTERVAL);
             }
         }
         return request;
@@ -334,7 +335,7 @@ final class RaftPort implements RaftServerRpc {
             throws IOException, InterruptedException, ExecutionException {
         while (true) {
             try {
-                return answer.get(WORKING_NANOS, TimeUnit.NANOSECONDS);
+                return answer.get(WORKING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException _) {
                 to.write(WireFormat.working());
             }

@@ -30,13 +30,13 @@ final class Puller {
     private static final Logger LOG = LoggerFactory.getLogger(Puller.class);
 
     /// After this long without a heartbeat, the upstream hangs or is cut off.
-    private static final long SILENCE_NANOS = 12 * EntrySender.HEARTBEAT.toNanos();
+    private static final Duration SILENCE = EntrySender.HEARTBEAT.multipliedBy(12);
 
     /// How long an upstream may be without a leader before another is sought. An election is
     /// shorter.
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
     private static final long POLL_MILLIS = 100;
     private static final long ARCHIVE_POLL_MILLIS = 1_000;
     private static final int ARCHIVE_BYTES = 1 << 20;
@@ -126,7 +126,7 @@ final class Puller {
         return last != null
                 && last.state.isLive()
                 && last.from.purpose == Choice.Purpose.UPSTREAM
-                && System.nanoTime() - last.nanos < SILENCE_NANOS;
+                && System.nanoTime() - last.nanos < SILENCE.toNanos();
     }
 
     /// Returns the time since the leader's entries last reached this node.
@@ -295,18 +295,18 @@ final class Puller {
         try (var stream =
                 UpstreamStream.open(
                         parts.links().channel(current.candidate.member()), progress(current))) {
-            long heardNanos = System.nanoTime();
-            long reportedNanos = heardNanos;
+            var silenceDeadline = Deadline.in(SILENCE);
+            var nextReport = Deadline.in(REPORT_INTERVAL);
             while (mayGoOn(current)) {
                 var batches = replayer.hasRoom() ? stream.poll(POLL_MILLIS) : noRoom();
                 if (!batches.isEmpty()) {
                     accept(current, batches);
-                    heardNanos = System.nanoTime();
-                } else if (System.nanoTime() - heardNanos > SILENCE_NANOS) {
+                    silenceDeadline = Deadline.in(SILENCE);
+                } else if (silenceDeadline.hasPassed()) {
                     throw new IOException("it is silent");
                 }
-                if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
-                    reportedNanos = System.nanoTime();
+                if (nextReport.hasPassed()) {
+                    nextReport = Deadline.in(REPORT_INTERVAL);
                     stream.report(progress(current));
                 }
             }

@@ -10,8 +10,10 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,11 +33,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     /// How long garbage is collected after an entry with one command that changed no key, such as a
     /// new floor. The group is then probably idle.
-    private static final long IDLE_NANOS_MAX = 10_000_000;
+    private static final Duration IDLE_MAX = Duration.ofMillis(10);
 
     /// The same while the disk is full. One large transaction may have left millions of rows to
     /// delete, and writers are refused until that is done.
-    private static final long DISK_FULL_NANOS_MAX = 200_000_000;
+    private static final Duration DISK_FULL_MAX = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
 
@@ -230,10 +232,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     /// Collects a bounded amount of garbage; the rest waits for the next entry.
     private void collectGarbage(boolean isIdle) {
-        long begin = System.nanoTime();
-        long idleNanos = isDiskFull ? DISK_FULL_NANOS_MAX : IDLE_NANOS_MAX;
+        var end = Deadline.in(isDiskFull ? DISK_FULL_MAX : IDLE_MAX);
         int step = 0;
-        while (step < GARBAGE_STEPS_MAX || (isIdle && System.nanoTime() - begin < idleNanos)) {
+        while (step < GARBAGE_STEPS_MAX || (isIdle && !end.hasPassed())) {
             if (!store.collectGarbage()) {
                 return;
             }

@@ -1,9 +1,10 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /// Estimates how often recent reads have waited for the disk. Thread-safe without locks, so
@@ -17,7 +18,7 @@ final class DiskWaits {
     private static final int FREQUENT = 64;
     private static final int LEVEL_MAX = 1_024;
 
-    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
 
     private final LongSupplier fetched;
 
@@ -26,7 +27,7 @@ final class DiskWaits {
     private volatile int level;
 
     /// Written by all reading threads, as are the next two fields.
-    private volatile long sampledAt = System.nanoTime() - SAMPLE_NANOS;
+    private volatile Deadline nextSample = Deadline.now();
 
     private volatile long known;
     private volatile boolean isFetching;
@@ -53,9 +54,8 @@ final class DiskWaits {
     /// Returns whether the process has recently read from a disk. On a busy machine, a slow read
     /// may only have waited for a processor.
     private boolean isFetching() {
-        long now = System.nanoTime();
-        if (now - sampledAt >= SAMPLE_NANOS) {
-            sampledAt = now;
+        if (nextSample.hasPassed()) {
+            nextSample = Deadline.in(SAMPLE_INTERVAL);
             long bytes = fetched.getAsLong();
             isFetching = bytes != known;
             known = bytes;

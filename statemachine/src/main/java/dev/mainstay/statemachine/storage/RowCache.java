@@ -1,7 +1,9 @@
 package dev.mainstay.statemachine.storage;
 
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
 import java.lang.ref.SoftReference;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Set;
@@ -43,7 +45,7 @@ public final class RowCache {
     private static final int PAGE_OVERHEAD = 400;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration SWEEP = Duration.ofSeconds(1);
 
     /// All caches of a process together take a sixth of its heap at most.
     private static final long BYTES_MAX =
@@ -53,10 +55,10 @@ public final class RowCache {
     private static final Set<RowCache> IN_USE = ConcurrentHashMap.newKeySet();
 
     /// Until this time no page is reserved. Written by any thread that finds memory short.
-    private static volatile long pausedUntil = System.nanoTime();
+    private static volatile Deadline pausedUntil = Deadline.now();
 
     /// Until this time no page is loaded. Written by any thread that finds the cache full.
-    private static volatile long fullUntil = System.nanoTime();
+    private static volatile Deadline fullUntil = Deadline.now();
 
     private final ConcurrentSkipListMap<byte[], Page> pages =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
@@ -134,7 +136,7 @@ public final class RowCache {
     /// Empties all caches of the process, and keeps them empty for a while. Returns whether they
     /// held anything.
     public static boolean releaseAll() {
-        pausedUntil = System.nanoTime() + IDLE_NANOS;
+        pausedUntil = Deadline.in(Duration.ofNanos(IDLE_NANOS));
         boolean wasUsed = BYTES.get() > 0;
         IN_USE.forEach(RowCache::clear);
         return wasUsed;
@@ -209,8 +211,8 @@ public final class RowCache {
     /// Returns whether a snapshot should load a page around a key, and makes way for that page.
     boolean prepareLoad(byte[] key, long sequence) {
         long now = System.nanoTime();
-        if (now - pausedUntil < 0
-                || now - fullUntil < 0
+        if (!pausedUntil.hasPassedAt(now)
+                || !fullUntil.hasPassedAt(now)
                 || sequence != newestSequence.getAsLong()) {
             return false;
         }
@@ -222,7 +224,7 @@ public final class RowCache {
             remove(present);
         }
         if (!makeRoom(PackedRows.BYTES_MAX, page -> now - page.usedAt > IDLE_NANOS)) {
-            fullUntil = now + SWEEP_NANOS;
+            fullUntil = Deadline.in(SWEEP);
             return false;
         }
         return true;
@@ -255,12 +257,12 @@ public final class RowCache {
 
     private static boolean hasRoom(long weight) {
         long now = System.nanoTime();
-        if (now - pausedUntil < 0) {
+        if (!pausedUntil.hasPassedAt(now)) {
             return false;
         }
         // A scan gains more from a page than reads by key do.
         if (!makeRoom(weight, page -> !page.isScanned || now - page.usedAt > IDLE_NANOS)) {
-            pausedUntil = now + SWEEP_NANOS;
+            pausedUntil = Deadline.in(SWEEP);
             return false;
         }
         return true;

@@ -2,10 +2,11 @@ package dev.mainstay.server.cli.terminal;
 
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.support.Deadline;
 import java.io.Console;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Shows the phases of a long command as bars. A terminal gets one line that is redrawn. Other
@@ -15,12 +16,12 @@ public final class ProgressBar implements RecoveryProgress {
 
     private final boolean isTerminal =
             Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
-    private final long periodNanos = TimeUnit.MILLISECONDS.toNanos(isTerminal ? 100 : 5_000);
+    private final Duration period = Duration.ofMillis(isTerminal ? 100 : 5_000);
 
     private @Nullable String phase;
     private long total;
     private long done;
-    private long drawnNanos;
+    private Deadline nextDraw = Deadline.now();
 
     @Override
     public TransferMonitor begin(String name, long bytes) {
@@ -28,14 +29,14 @@ public final class ProgressBar implements RecoveryProgress {
         phase = name;
         total = bytes;
         done = 0;
-        drawnNanos = System.nanoTime();
+        nextDraw = Deadline.in(period);
         return this::advance;
     }
 
     private void advance(long bytes) {
         done += bytes;
-        if (System.nanoTime() - drawnNanos >= periodNanos) {
-            drawnNanos = System.nanoTime();
+        if (nextDraw.hasPassed()) {
+            nextDraw = Deadline.in(period);
             draw((double) done / Math.max(total, done), isTerminal ? "\r" : "\n");
         }
     }
