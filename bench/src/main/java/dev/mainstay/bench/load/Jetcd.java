@@ -1,6 +1,7 @@
 package dev.mainstay.bench.load;
 
 import dev.mainstay.jepsen.cluster.ExternalCommand;
+import dev.mainstay.support.Deadline;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.GetResponse;
@@ -92,7 +93,8 @@ public final class Jetcd {
         var done = new AtomicLong();
         var failure = new AtomicReference<@Nullable Throwable>();
         var startedAt = System.nanoTime();
-        for (var i = 0; System.nanoTime() - startedAt < time.toNanos(); i++) {
+        var end = Deadline.in(time);
+        for (var i = 0; !end.hasPassed(); i++) {
             if (!slots.tryAcquire(30, TimeUnit.SECONDS)) {
                 throw new TimeoutException("no answer for 30 s");
             }

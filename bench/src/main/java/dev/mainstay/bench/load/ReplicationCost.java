@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.cluster.link.LinkTable;
 import dev.mainstay.jepsen.cluster.link.Relays;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -187,11 +188,11 @@ public final class ReplicationCost {
                 select.setInt(1, marks);
                 insert.execute();
                 long committed = System.nanoTime();
+                var deadline = Deadline.in(PATIENCE);
                 while (!select.executeQuery().next()) {
-                    if (System.nanoTime() - committed > PATIENCE.toNanos()) {
+                    if (!deadline.sleep(Duration.ofMillis(3))) {
                         throw new IOException("the subscriber has stopped");
                     }
-                    Thread.sleep(3);
                 }
                 millis.add((System.nanoTime() - committed) / 1e6);
             }

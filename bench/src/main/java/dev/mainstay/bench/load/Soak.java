@@ -2,6 +2,7 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.jepsen.cluster.Clusters;
 import dev.mainstay.jepsen.cluster.KvCluster;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,8 +73,8 @@ public final class Soak {
             samplers.add(new Sampler(cluster, node));
         }
         var every = Duration.ofSeconds(options.number("sample-seconds"));
-        var end = System.nanoTime() + Duration.ofMinutes(options.number("minutes")).toNanos();
-        while (System.nanoTime() - end < 0) {
+        var end = Deadline.in(Duration.ofMinutes(options.number("minutes")));
+        while (!end.hasPassed()) {
             Thread.sleep(every);
             for (var sampler : samplers) {
                 sampler.sample();

@@ -1,9 +1,11 @@
 package dev.mainstay.bench.load;
 
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +27,7 @@ public final class SqlCallers {
     private static final Map<String, String> OPTIONS = Map.of("hosts", "", "pause", "50");
 
     /// The time limit for one transaction with all its retries.
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /// After these errors the transaction was not committed.
     private static final Set<String> REFUSED = Set.of("08001", "25006", "40001", "57P03");
@@ -255,6 +257,7 @@ public final class SqlCallers {
         /// Retries a transaction until it commits. Returns false on a permanent failure.
         boolean repeat(Statements statements) {
             long begun = System.nanoTime();
+            var deadline = Deadline.in(PATIENCE);
             boolean mayBeCommitted = false;
             while (true) {
                 try {
@@ -268,7 +271,7 @@ public final class SqlCallers {
                     }
                     mayBeCommitted |= UNKNOWN.contains(state);
                     boolean isExpected = REFUSED.contains(state) || UNKNOWN.contains(state);
-                    if (!isExpected || System.nanoTime() - begun > PATIENCE_NANOS) {
+                    if (!isExpected || deadline.hasPassed()) {
                         failures.incrementAndGet();
                         System.out.printf(
                                 "%tT.%<tL SQL failed: %s %s%n",

@@ -15,6 +15,7 @@ import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -261,14 +262,13 @@ public final class ServerCommand implements Callable<Integer> {
     /// before it answered.
     private static void awaitAdded(NodeConfig config, Member self, CommandFailure why)
             throws CommandFailure, InterruptedException {
-        long deadline = System.nanoTime() + ADDED_MAX.toNanos();
+        var deadline = Deadline.in(ADDED_MAX);
         try (var own =
                 new RemoteAdmin(self.grpcAddress(), ConnectionOptions.inside(config.directory()))) {
             while (!own.knows(self.id())) {
-                if (System.nanoTime() - deadline > 0) {
+                if (!deadline.sleep(POLL_INTERVAL)) {
                     throw why;
                 }
-                Thread.sleep(POLL_INTERVAL);
             }
         }
     }
