@@ -54,11 +54,16 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.service.ScanHelpers;
+import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.session.Dispatcher;
 import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.session.SessionContext;
+import dev.mainstay.sql.session.SessionViews;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.StatementDispatcher;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
@@ -74,6 +79,7 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -171,6 +177,21 @@ public final class SqlEngine implements Engine {
     @Override
     public TableActivity activity(int databaseOid) {
         return tables.activity(databaseOid);
+    }
+
+    @Override
+    public Dispatcher dispatcher(SessionContext session) {
+        return new StatementDispatcher(session);
+    }
+
+    @Override
+    public ServerRows views(SessionContext session) {
+        return new SessionViews(session);
+    }
+
+    @Override
+    public List<Map<String, @Nullable Object>> answer(Sessions sessions, String question) {
+        return SessionViews.rowsFor(sessions, question);
     }
 
     @Override

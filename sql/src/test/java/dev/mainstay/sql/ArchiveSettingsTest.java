@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// The SQL side of the archive, on a node that has no archiver.
 class ArchiveSettingsTest {
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -44,7 +44,7 @@ class AutoAnalyzeTest {
         private final AutoAnalyze analyze;
 
         Node(MemoryReplica replica, int number) {
-            transactions = replica.newDatabase();
+            transactions = replica.newTransactionManager();
             var engine = new SqlEngine(transactions, new OneNodeCluster());
             var catalogs = new CatalogStore();
             sessions = new Sessions(transactions, catalogs, engine, number, 10);

@@ -26,7 +26,7 @@ class BulkLoadTest {
 
     @BeforeEach
     void connect() {
-        var transactions = replica.newDatabase(32 << 10);
+        var transactions = replica.newTransactionManager(32 << 10);
         var engine = new SqlEngine(transactions, new OneNodeCluster());
         sessions = new Sessions(transactions, new CatalogStore(), engine, 0, 10);
         session = sessions.open(new Login("postgres", true, "postgres"), client);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Catalogs as an earlier build could leave them.
 class CatalogRepairTest {
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final CatalogStore store = new CatalogStore();
     private final Sessions sessions =
             new Sessions(

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// and another version of ICU.
 class CollationsTest {
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final CatalogStore store = new CatalogStore();
     private final Sessions sessions =
             new Sessions(

@@ -52,7 +52,7 @@ class ConcurrentIndexesTest {
     private final List<Session> open = new ArrayList<>();
 
     private static Sessions node(MemoryReplica replica, int number) {
-        var transactions = replica.newDatabase();
+        var transactions = replica.newTransactionManager();
         var engine = new SqlEngine(transactions, new OneNodeCluster());
         return new Sessions(transactions, new CatalogStore(), engine, number, 10);
     }

@@ -123,7 +123,7 @@ class ConstraintsUnderFaultsTest {
             int node) { // As after a failure, a new leader does not wait for the locks of the
         // other node.
         replica.setSilent();
-        var transactions = replica.newDatabase();
+        var transactions = replica.newTransactionManager();
         return new Sessions(
                 transactions,
                 new CatalogStore(),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class DatabasesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final SqlEngine engine = new SqlEngine(transactions, new OneNodeCluster());
     private final CatalogStore catalogs = new CatalogStore();
     private final Sessions sessions = new Sessions(transactions, catalogs, engine, 0, 10);

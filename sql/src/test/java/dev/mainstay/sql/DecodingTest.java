@@ -37,7 +37,7 @@ class DecodingTest {
     private final MemoryReplica replica = new MemoryReplica();
 
     /// A transaction of a few hundred rows spills, and commits by intents.
-    private final TransactionManager transactions = replica.newDatabase(64 << 10);
+    private final TransactionManager transactions = replica.newTransactionManager(64 << 10);
 
     private final Sessions sessions =
             new Sessions(

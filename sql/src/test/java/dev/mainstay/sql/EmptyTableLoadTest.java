@@ -52,10 +52,10 @@ class EmptyTableLoadTest {
 
     EmptyTableLoadTest() {
         var first = new MemoryReplica();
-        first.setCounting(addNode(first.newDatabase())::serveSequenceRequest);
+        first.setCounting(addNode(first.newTransactionManager())::serveSequenceRequest);
         replica = isRouted ? new MemoryReplica(first).standby() : first;
         if (isRouted) {
-            addNode(replica.newDatabase());
+            addNode(replica.newTransactionManager());
         }
         loader = new Client();
         other = new Client();

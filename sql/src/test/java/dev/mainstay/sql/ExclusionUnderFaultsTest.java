@@ -60,7 +60,7 @@ class ExclusionUnderFaultsTest {
     private static MemoryServer node(MemoryReplica replica) {
         // As after a failure, a new leader does not wait for the locks of the other node.
         replica.setSilent();
-        return new MemoryServer(replica.newDatabase(64_000));
+        return new MemoryServer(replica.newTransactionManager(64_000));
     }
 
     private Server.Connection connect(int node) {

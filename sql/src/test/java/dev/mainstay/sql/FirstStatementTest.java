@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// Statements that need the catalog before the session has begun a transaction.
 class FirstStatementTest {
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

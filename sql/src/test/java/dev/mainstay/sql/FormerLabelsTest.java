@@ -20,7 +20,7 @@ class FormerLabelsTest {
     private static final String RENAME = "alter type mood rename value 'sad' to 'blue'";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class IndexUpgradeTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -20,7 +20,7 @@ class LargeCommitTest {
     private static final String SUMMARY = "select count(*), min(v), max(v) from t";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Statements that are very long or take much memory, and notifications.
 class LargeStatementsTest {
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -30,7 +30,7 @@ class LargeValuesTest {
     private static final int CHUNK_BYTES = 256;
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -25,7 +25,7 @@ public final class MemoryServer implements Server {
     private @Nullable MemoryServer leader;
 
     MemoryServer() {
-        this(MemoryReplica.database());
+        this(MemoryReplica.standalone());
     }
 
     public MemoryServer(TransactionManager transactions) {
@@ -40,9 +40,9 @@ public final class MemoryServer implements Server {
     /// Returns a follower whose sessions have `ha.route = leader`.
     static MemoryServer routed() {
         var first = new MemoryReplica();
-        var leader = new MemoryServer(first.newDatabase());
+        var leader = new MemoryServer(first.newTransactionManager());
         first.setCounting(leader.engine::serveSequenceRequest);
-        var follower = new MemoryServer(new MemoryReplica(first).standby().newDatabase());
+        var follower = new MemoryServer(new MemoryReplica(first).standby().newTransactionManager());
         follower.leader = leader;
         return follower;
     }

@@ -51,7 +51,7 @@ class MovingRowFairnessTest {
     /// locked, while any message about locks is on its way.
     private Connection distantSession(int format, AtomicInteger moves) {
         var first = new MemoryReplica();
-        var leader = first.newDatabase();
+        var leader = first.newTransactionManager();
         var writer = started(new MemoryServer(leader)).connect();
         run(writer, TABLES);
         Runnable move =
@@ -66,7 +66,7 @@ class MovingRowFairnessTest {
         var second = new MemoryReplica(first).standby();
         second.setFormat(format);
         second.setWay(session -> delayed(leader.locks().openForeign(0, session), move));
-        var session = started(new MemoryServer(second.newDatabase())).connect();
+        var session = started(new MemoryServer(second.newTransactionManager())).connect();
         run(session, "set ha.route = leader");
         return session;
     }
@@ -205,7 +205,7 @@ class MovingRowFairnessTest {
                 start(
                         waiter,
                         "begin; update t set id = id + 10 where pg_advisory_xact_lock(id * 0 + 1)"
-                            + " is not null");
+                                + " is not null");
         run(holder, "update t set id = 2");
         run(holder, "begin; select from t for key share; select pg_advisory_unlock(1)");
         awaitBlocked(waiter, answer);

@@ -25,7 +25,7 @@ class OutcomesTest {
             "begin; set local ha.idempotency_key = 'k'; insert into payment values (1)";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

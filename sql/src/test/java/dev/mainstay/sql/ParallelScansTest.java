@@ -101,7 +101,7 @@ class ParallelScansTest {
                             + " big",
                     "select id from sale order by amount limit 1 for update");
 
-    private final TransactionManager store = MemoryReplica.database();
+    private final TransactionManager store = MemoryReplica.standalone();
     private final MemoryServer other = new MemoryServer(store);
     private final OtherNode helper = new OtherNode();
     private final MemoryServer server = new MemoryServer(store, helper);

@@ -246,7 +246,7 @@ class RandomIndexMethodsTest {
     }
 
     private void compare(Kind kind, int rows, int steps) {
-        try (var server = new MemoryServer(new MemoryReplica().newDatabase(8_000));
+        try (var server = new MemoryServer(new MemoryReplica().newTransactionManager(8_000));
                 var session = server.connect()) {
             run(
                     session,

@@ -88,7 +88,7 @@ class RandomPartitionsTest {
 
     @Test
     void pointQuery_readsOneOfManyPartitions() {
-        try (var server = new MemoryServer(new MemoryReplica().newDatabase(8_000));
+        try (var server = new MemoryServer(new MemoryReplica().newTransactionManager(8_000));
                 var session = server.connect()) {
             run(session, "create table p (k int primary key) partition by range (k)");
             for (int i = 0; i < 20; i++) {
@@ -125,7 +125,7 @@ class RandomPartitionsTest {
     }
 
     private void compare(int trees, int steps) {
-        try (var server = new MemoryServer(new MemoryReplica().newDatabase(8_000));
+        try (var server = new MemoryServer(new MemoryReplica().newTransactionManager(8_000));
                 var session = server.connect()) {
             run(
                     session,

@@ -55,7 +55,7 @@ class RandomPastTest {
     private record Moment(String point, String query, String table, String answer) {}
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase(8_000);
+    private final TransactionManager transactions = replica.newTransactionManager(8_000);
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -34,7 +34,7 @@ class RowLimitTest {
     private final Session session;
 
     RowLimitTest() {
-        var transactions = MemoryReplica.database();
+        var transactions = MemoryReplica.standalone();
         sessions =
                 new Sessions(
                         transactions,

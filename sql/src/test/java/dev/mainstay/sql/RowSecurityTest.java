@@ -30,7 +30,7 @@ class RowSecurityTest {
     /// The different plans that the engine has handed out.
     private final Set<Object> plans = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private final TransactionManager transactions = new MemoryReplica().newDatabase();
+    private final TransactionManager transactions = new MemoryReplica().newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// The rights of sessions beside each other; those of a single one are in `scripts/access/`.
 class SignedOnTest {
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// their errors.
 class SlotsTest {
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final SlotStore slots = new SlotStore(transactions);
     private final Sessions sessions =
             new Sessions(

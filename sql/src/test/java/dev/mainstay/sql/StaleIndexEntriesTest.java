@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StaleIndexEntriesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -48,9 +48,9 @@ class StrictReadsTest {
 
     private final MemoryReplica here = new MemoryReplica();
     private final MemoryReplica there = new MemoryReplica(here);
-    private final TransactionManager transactions = here.newDatabase();
+    private final TransactionManager transactions = here.newTransactionManager();
     private final Sessions sessionsHere = sessions(here, transactions);
-    private final Sessions sessionsThere = sessions(there, there.newDatabase());
+    private final Sessions sessionsThere = sessions(there, there.newTransactionManager());
     private final TextClient client = new TextClient();
     private final Session session =
             sessionsHere.open(new Login("postgres", true, "postgres"), client);

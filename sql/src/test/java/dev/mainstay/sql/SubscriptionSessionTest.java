@@ -44,7 +44,7 @@ class SubscriptionSessionTest {
 
     private final List<Publishers.TableName> published = new ArrayList<>(List.of(NAME));
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final Sessions sessions =
             new Sessions(
                     transactions,

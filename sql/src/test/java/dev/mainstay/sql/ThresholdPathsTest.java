@@ -20,7 +20,7 @@ class ThresholdPathsTest {
     private static final boolean IS_TINY = Thresholds.areTiny();
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newDatabase());
+    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
     private final Server.Connection session = server.connect();
 
     @BeforeEach

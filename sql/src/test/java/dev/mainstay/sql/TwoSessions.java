@@ -28,7 +28,7 @@ final class TwoSessions implements AutoCloseable {
                 }
             };
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final Sessions sessions =
             new Sessions(
                     transactions,

@@ -15,6 +15,7 @@ import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.ReplayControl;
+import dev.mainstay.sql.txn.ReplicatedStore;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -262,7 +263,7 @@ public final class NodeCluster implements Cluster {
         requirePrimary();
         var _ = member(upstream);
         if (!new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES)) {
-            throw Feature.PULLED_ENTRIES.unavailable();
+            throw ReplicatedStore.unavailable(Feature.PULLED_ENTRIES);
         }
         change(members -> members.announceCascading(List.of("http://" + address), upstream));
         return joinArguments();

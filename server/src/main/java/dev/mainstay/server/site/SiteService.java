@@ -12,6 +12,7 @@ import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.Position;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -118,7 +119,8 @@ public final class SiteService {
     private void requireFormat() throws LogOperationException {
         if (!new FormatGate(gateway).awaitAllows(Feature.PULLED_ENTRIES)) {
             throw SiteNode.refusal(
-                    String.valueOf(Feature.PULLED_ENTRIES.unavailable().getMessage()));
+                    String.valueOf(
+                            ReplicatedStore.unavailable(Feature.PULLED_ENTRIES).getMessage()));
         }
     }
 

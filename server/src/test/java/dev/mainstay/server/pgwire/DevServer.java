@@ -36,7 +36,7 @@ public final class DevServer {
     }
 
     private static Sessions sessions(MemoryReplica replica, int limit, List<String> followers) {
-        var transactions = replica.newDatabase();
+        var transactions = replica.newTransactionManager();
         var made = new CompletableFuture<Sessions>();
         var engine =
                 new SqlEngine(transactions, new OneNodeCluster(replica, followers, made::join));

@@ -1,11 +1,14 @@
 package dev.mainstay.sql.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -139,5 +142,11 @@ public final class InheritanceTree {
     public static boolean isForReferencedPartition(Relation table, Relation.Constraint key) {
         int parent = table.inheritance().parentPart(key.oid());
         return parent != 0 && table.constraints().stream().anyMatch(other -> other.oid() == parent);
+    }
+
+    public static Optional<Relation> defaultPartition(CatalogView catalog, Relation parent) {
+        return catalog.children(parent.oid()).stream()
+                .filter(partition -> requireNonNull(partition.inheritance().bound()).isDefault())
+                .findAny();
     }
 }

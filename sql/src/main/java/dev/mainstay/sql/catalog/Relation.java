@@ -161,6 +161,26 @@ public record Relation(
             return enabled == TriggerFiring.ALWAYS
                     || enabled == (isReplica ? TriggerFiring.REPLICA : TriggerFiring.ORIGIN);
         }
+
+        public Trigger with(String name, @Nullable String condition, TriggerFiring enabled) {
+            return new Trigger(
+                    oid,
+                    name,
+                    function,
+                    isBefore,
+                    isForEachRow,
+                    events,
+                    columns,
+                    condition,
+                    arguments,
+                    enabled,
+                    isConstraint,
+                    isDeferrable,
+                    isDeferred,
+                    oldTable,
+                    newTable,
+                    isInstead);
+        }
     }
 
     /// A dependency: an object that one of the relation's SQL texts names, and that therefore

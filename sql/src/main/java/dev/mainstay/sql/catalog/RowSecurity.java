@@ -52,6 +52,10 @@ public record RowSecurity(boolean isEnabled, boolean isForced, List<Policy> poli
         public List<String> conditions() {
             return Stream.of(using, check).filter(Objects::nonNull).toList();
         }
+
+        public ObjectAddress address() {
+            return new ObjectAddress(BuiltInObjects.CLASS_POLICY, oid, 0);
+        }
     }
 
     public @Nullable Policy policy(String name) {

@@ -60,4 +60,36 @@ public record UserType(
     public Key key() {
         return CatalogKeys.object(CatalogPrefix.TYPE, oid);
     }
+
+    /// Returns a changed domain, without the references of a default or checks that are gone.
+    public UserType withDomainRules(
+            boolean isNotNull, @Nullable String defaultText, List<Check> checks) {
+        return new UserType(
+                oid,
+                namespace,
+                name,
+                kind,
+                owner,
+                array,
+                labels,
+                base,
+                baseTypmod,
+                dimensions,
+                collation,
+                isNotNull,
+                defaultText,
+                List.copyOf(checks),
+                references.stream()
+                        .filter(reference ->
+                                reference.dependent() == 0
+                                        ? defaultText != null
+                                        : checks.stream()
+                                                .anyMatch(check ->
+                                                        check.oid() == reference.dependent()))
+                        .toList());
+    }
+
+    public UserType withChecks(List<Check> checks) {
+        return withDomainRules(isNotNull, defaultText, checks);
+    }
 }

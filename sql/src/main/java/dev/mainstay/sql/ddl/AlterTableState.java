@@ -63,7 +63,7 @@ final class AlterTableState {
     Column column(String name) {
         var column = draft.column(name);
         if (column == null) {
-            ColumnDdl.checkNotSystem("alter", name);
+            SystemColumnNames.checkNotSystem("alter", name);
             throw DdlErrors.noColumn(name, draft.name);
         }
         return column;
@@ -94,7 +94,7 @@ final class AlterTableState {
             case AlterTableCmd.ChangeOwner(var role) -> {
                 store();
                 ddl.permissions().checkNewOwner(ddl.role(role), draft.namespace);
-                new OwnershipDdl(ddl).change(draft.build(), ddl.role(role));
+                new SequenceDdl(ddl).changeOwner(draft.build(), ddl.role(role));
                 reload();
             }
             case AlterTableCmd.RelOptions(var options, var isReset) ->
@@ -118,7 +118,7 @@ final class AlterTableState {
                 new TableFlagDdl(ddl, draft).switchForeignKeys(what);
                 TriggerDdl.setFiring(draft, what, name);
             }
-            case AlterTableCmd.ClusterOn(var name) -> new TableFlagDdl(ddl, draft).clusterOn(name);
+            case AlterTableCmd.ClusterOn(var name) -> draft.clusterOn(name);
             case AlterTableCmd.RowSecurity(var what) -> PolicyDdl.setSwitch(draft, what);
             default -> new InapplicableActions().apply(action);
         }
@@ -161,7 +161,7 @@ final class AlterTableState {
     private void dropColumn(AlterTableCmd.DropColumn action) {
         var column = draft.column(action.name());
         if (column == null) {
-            ColumnDdl.checkNotSystem("drop", action.name());
+            SystemColumnNames.checkNotSystem("drop", action.name());
             var error = DdlErrors.noColumn(action.name(), draft.name);
             if (!action.missingOk()) {
                 throw error;

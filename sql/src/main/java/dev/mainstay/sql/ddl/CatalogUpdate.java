@@ -71,7 +71,7 @@ public final class CatalogUpdate {
 
     /// Stores changes that have passed [#check].
     public static void run(Relation table, List<Change> changes, DdlContext context) {
-        DdlExecutor.run(
+        DdlRunner.run(
                 context,
                 ddl -> {
                     changes.forEach(change -> new CatalogUpdate(ddl, table, change).apply());

@@ -1,10 +1,7 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.analyze.Collations;
-import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
-import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
@@ -199,17 +196,7 @@ final class CollationDdl {
     }
 
     private Collation get(List<String> name) {
-        return CollationCatalog.of(ddl.view()).get(find(ddl, name, 0));
-    }
-
-    /// Returns the oid of a collation. Throws 42704, or 42501 if the user may not use its schema.
-    static int find(DdlStatement ddl, List<String> name, int location) {
-        var schema = QualifiedName.of(name, ddl.view()).schema();
-        var namespace = schema == null ? null : ddl.view().namespace(schema);
-        if (namespace != null) {
-            ddl.analyzer().schemas().accept(namespace.oid());
-        }
-        return Collations.find(name, ddl.view(), location);
+        return CollationCatalog.of(ddl.view()).get(ColumnTypes.findCollation(ddl, name, 0));
     }
 
     /// Returns a collation that the current role owns. Throws 42704 or 42501.
@@ -297,10 +284,6 @@ final class CollationDdl {
 
     /// Records this node's version. Each index keeps the version of its keys until it is rebuilt.
     void refresh(ObjectStmt.RefreshCollationStmt statement) {
-        if (statement.objectType() == ObjectType.DATABASE) {
-            new DatabaseDdl(ddl).refreshCollation(statement.name().getFirst());
-            return;
-        }
         var collation = owned(statement.name());
         var refreshed =
                 Collation.isUserDefined(collation.oid()) ? collation.refreshed() : collation;

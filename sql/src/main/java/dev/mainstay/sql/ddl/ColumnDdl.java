@@ -18,7 +18,6 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Builds columns from their definitions: type, collation, NULL, DEFAULT, serial and identity. The
@@ -35,9 +34,6 @@ final class ColumnDdl {
                     "serial4", Oids.INT4,
                     "bigserial", Oids.INT8,
                     "serial8", Oids.INT8);
-
-    private static final Set<String> SYSTEM =
-            Set.of("ctid", "xmin", "cmin", "xmax", "cmax", "tableoid");
 
     private final DdlStatement ddl;
     private final GeneratedNames naming;
@@ -64,7 +60,7 @@ final class ColumnDdl {
         var name = definition.colname();
         var inherited = new InheritedColumns(ddl, table);
         int number = inherited.numberFor(name);
-        checkNotSystem(name);
+        SystemColumnNames.checkNotSystem(name);
         if (number > COLUMNS_MAX) {
             throw new SqlException(
                     SqlState.TOO_MANY_COLUMNS, "tables can have at most 1600 columns");
@@ -101,34 +97,6 @@ final class ColumnDdl {
         inherited.putLocal(column.build());
     }
 
-    static boolean isSystem(String name) {
-        return SYSTEM.contains(name);
-    }
-
-    static void checkNotSystem(String name) {
-        if (SYSTEM.contains(name)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_COLUMN,
-                    "column name \"" + name + "\" conflicts with a system column name");
-        }
-    }
-
-    static void checkNotSystem(String action, String name) {
-        if (SYSTEM.contains(name)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "cannot " + action + " system column \"" + name + "\"");
-        }
-    }
-
-    static void checkNoIndex(String name) {
-        if (SYSTEM.contains(name)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "index creation on system columns is not supported");
-        }
-    }
-
     void setType(
             RelationDraft table,
             ColumnDraft column,
@@ -143,21 +111,9 @@ final class ColumnDdl {
         column.collation = TypeStorage.of(column.type, ddl.view()).collation();
         if (collation != null) {
             column.collation =
-                    collation(ddl, column.type, collation.collname(), collation.location() + 1);
+                    ColumnTypes.collation(
+                            ddl, column.type, collation.collname(), collation.location() + 1);
         }
-    }
-
-    /// Resolves the COLLATE clause of a column, domain or index key of this type.
-    static int collation(DdlStatement ddl, int type, List<String> name, int location) {
-        int found = CollationDdl.find(ddl, name, location);
-        if (TypeStorage.of(type, ddl.view()).collation() == 0) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "collations are not supported by type "
-                                    + new StoredSqlWriter(ddl).typeName(type))
-                    .at(location);
-        }
-        return found;
     }
 
     private static SqlException conflict(String what, String column, RelationDraft table) {

@@ -1,15 +1,18 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.Collations;
+import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.type.Nesting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Checks that a column's type can be stored: it is no pseudo-type, does not contain itself, and
-/// does not nest too deeply.
+/// does not nest too deeply. Also resolves the collation of a type.
 final class ColumnTypes {
 
     private final DdlStatement ddl;
@@ -87,5 +90,28 @@ final class ColumnTypes {
         }
         enclosingRows--;
         return deepest;
+    }
+
+    /// Resolves the COLLATE clause of a column, domain or index key of this type.
+    static int collation(DdlStatement ddl, int type, List<String> name, int location) {
+        int found = findCollation(ddl, name, location);
+        if (TypeStorage.of(type, ddl.view()).collation() == 0) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "collations are not supported by type "
+                                    + new StoredSqlWriter(ddl).typeName(type))
+                    .at(location);
+        }
+        return found;
+    }
+
+    /// Returns the oid of a collation. Throws 42704, or 42501 if the user may not use its schema.
+    static int findCollation(DdlStatement ddl, List<String> name, int location) {
+        var schema = QualifiedName.of(name, ddl.view()).schema();
+        var namespace = schema == null ? null : ddl.view().namespace(schema);
+        if (namespace != null) {
+            ddl.analyzer().schemas().accept(namespace.oid());
+        }
+        return Collations.find(name, ddl.view(), location);
     }
 }

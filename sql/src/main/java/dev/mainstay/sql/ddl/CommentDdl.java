@@ -157,7 +157,7 @@ final class CommentDdl {
         var found = get(names.subList(0, names.size() - 1));
         var policy = PolicyDdl.get(found.relation(), names.getLast());
         ddl.permissions().checkOwner(found, "relation");
-        return PolicyDdl.address(policy);
+        return policy.address();
     }
 
     private ObjectAddress constraint(List<String> names) {

@@ -37,7 +37,7 @@ public final class ConcurrentDetach {
         var name = ((DetachPartition) statement.cmds().getFirst()).name();
         var marked = new ArrayList<Relation>();
         phases.run(() ->
-                DdlExecutor.run(
+                DdlRunner.run(
                         context.get(),
                         ddl -> {
                             marked.clear();
@@ -51,7 +51,7 @@ public final class ConcurrentDetach {
             int parent = partition.inheritance().parents().getFirst();
             phases.run(() -> awaitUsers(context.get(), parent));
             phases.run(() ->
-                    DdlExecutor.run(
+                    DdlRunner.run(
                             context.get(),
                             ddl -> {
                                 new ConcurrentDetach(ddl).finish(parent, partition);

@@ -43,7 +43,7 @@ public final class ConcurrentIndexes {
         var steps = new IndexPhases(phases, context, "CREATE INDEX CONCURRENTLY");
         boolean isBegun =
                 steps.begin(ddl -> {
-                    var index = new CreateIndex(ddl).run(statement, true);
+                    var index = new PartitionDdl(ddl).createIndex(statement, true);
                     return index == null ? 0 : index.oid();
                 });
         if (isBegun) {

@@ -23,6 +23,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE INDEX. With CONCURRENTLY, [ConcurrentIndexes] builds the index that this class defines.
@@ -36,14 +37,11 @@ final class CreateIndex {
         this.ddl = ddl;
     }
 
-    void run(IndexStmt statement) {
-        var _ = run(statement, false);
-    }
-
     /// Returns the new index if it is still to be built, else null.
     ///
     /// @param mayDefer whether to add the index of a permanent table as not ready, without entries
-    @Nullable Index run(IndexStmt statement, boolean mayDefer) {
+    /// @param onBuilt gets the table as it was before, once the index is filled
+    @Nullable Index run(IndexStmt statement, boolean mayDefer, Consumer<Relation> onBuilt) {
         var method = usable(method(statement.accessMethod()));
         var table = tableOf(statement);
         boolean isDeferred = mayDefer && table.session() == 0;
@@ -86,11 +84,7 @@ final class CreateIndex {
             return made;
         }
         ddl.fill(changed, made, "CREATE INDEX");
-        if (statement.relation().inh()) {
-            PartitionParts.passDown(ddl, table, TableLockMode.SHARE);
-        } else {
-            new PartitionDdl(ddl).invalidateNewIndexes(table);
-        }
+        onBuilt.accept(table);
         return null;
     }
 
@@ -251,7 +245,7 @@ final class CreateIndex {
             throw new IllegalStateException("an index column without name and expression");
         }
         if (!collationName.isEmpty()) {
-            collation = ColumnDdl.collation(ddl, type, collationName, 0);
+            collation = ColumnTypes.collation(ddl, type, collationName, 0);
         }
         boolean isDescending = element.ordering() == SortBy.Dir.DESC;
         boolean areNullsFirst =
@@ -284,7 +278,7 @@ final class CreateIndex {
     private static Relation.Column column(RelationDraft table, String name) {
         var column = table.column(name);
         if (column == null) {
-            ColumnDdl.checkNoIndex(name);
+            SystemColumnNames.checkNoIndex(name);
             throw new SqlException(
                     SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
         }

@@ -146,7 +146,7 @@ final class CreateRangeType {
     private int collation(int subtype) {
         int collation = TypeStorage.of(subtype, ddl.view()).collation();
         if (options.has("collation")) {
-            int named = CollationDdl.find(ddl, options.name("collation"), 0);
+            int named = ColumnTypes.findCollation(ddl, options.name("collation"), 0);
             if (collation == 0) {
                 throw new SqlException(
                         SqlState.WRONG_OBJECT_TYPE,

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseSetStmt;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreatedbStmt;
 import dev.mainstay.sql.ast.ObjectStmt.DropdbStmt;
@@ -120,10 +119,6 @@ final class DatabaseDdl {
         new CollationDdl(ddl)
                 .reportVersion(database.collatorVersion(), refreshed.collatorVersion());
         ddl.put(refreshed);
-    }
-
-    void set(AlterDatabaseSetStmt statement) {
-        new RoleDdl(ddl).set(owned(statement.dbname()).oid(), 0, statement.setstmt());
     }
 
     void rename(String old, String name) {

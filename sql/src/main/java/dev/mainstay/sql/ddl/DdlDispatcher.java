@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.BoundParameters;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.ObjectStmt.TextSearchStmt;
+import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
@@ -37,7 +38,7 @@ final class DdlDispatcher {
             case TableStmt.CreateTableAsStmt as ->
                     new ViewDdl(ddl).create(as, BoundParameters.NONE);
             case TableStmt.AlterTableStmt alter -> new AlterTable(ddl).run(alter);
-            case TableStmt.IndexStmt index -> new CreateIndex(ddl).run(index);
+            case TableStmt.IndexStmt index -> new PartitionDdl(ddl).createIndex(index, false);
             case TableStmt.ViewStmt view -> new ViewDdl(ddl).create(view);
             case TableStmt.CreateSeqStmt sequence -> new SequenceDdl(ddl).create(sequence);
             case TableStmt.AlterSeqStmt sequence -> new SequenceDdl(ddl).alter(sequence);
@@ -61,7 +62,12 @@ final class DdlDispatcher {
             case ObjectStmt.AlterDomainStmt domain -> new DomainDdl(ddl).alter(domain);
             case ObjectStmt.CreateExtensionStmt extension ->
                     new ExtensionDdl(ddl).create(extension);
-            case ObjectStmt.AlterDatabaseSetStmt alter -> new DatabaseDdl(ddl).set(alter);
+            case ObjectStmt.AlterDatabaseSetStmt alter ->
+                    new RoleDdl(ddl)
+                            .set(
+                                    new DatabaseDdl(ddl).owned(alter.dbname()).oid(),
+                                    0,
+                                    alter.setstmt());
             case ObjectStmt.CreateRangeStmt range -> new CreateRangeType(ddl, range).run();
             case ObjectStmt.CreateFunctionStmt create -> new CreateRoutine(ddl).run(create);
             case ObjectStmt.CreatePolicyStmt create -> new PolicyDdl(ddl).create(create);
@@ -81,6 +87,9 @@ final class DdlDispatcher {
             case ObjectStmt.AlterSubscriptionStmt alter -> new SubscriptionDdl(ddl).alter(alter);
             case ObjectStmt.DropSubscriptionStmt drop -> new SubscriptionDdl(ddl).drop(drop);
             case ObjectStmt.CreateCollationStmt create -> new CollationDdl(ddl).create(create);
+            case ObjectStmt.RefreshCollationStmt refresh
+                    when refresh.objectType() == ObjectType.DATABASE ->
+                    new DatabaseDdl(ddl).refreshCollation(refresh.name().getFirst());
             case ObjectStmt.RefreshCollationStmt refresh -> new CollationDdl(ddl).refresh(refresh);
             case TextSearchStmt search -> new TextSearchDdl(ddl).run(search);
             case ObjectStmt.CreatedbStmt create -> new DatabaseDdl(ddl).create(create);

@@ -76,7 +76,7 @@ final class DdlStatement {
         locks.beforePut(object);
         if (object instanceof Relation relation) {
             if (relation.isPartitioned()) {
-                PartitionKeyDdl.checkParts(relation);
+                PartitionedTableRules.checkParts(relation);
             }
             beginStorage(relation);
         }

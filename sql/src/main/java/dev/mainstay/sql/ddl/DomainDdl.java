@@ -52,7 +52,7 @@ final class DomainDdl {
         var collate = statement.collClause();
         if (collate != null) {
             collation =
-                    ColumnDdl.collation(
+                    ColumnTypes.collation(
                             ddl, base.type(), collate.collname(), collate.location() + 1);
         }
         var declared = new Declared();
@@ -193,37 +193,6 @@ final class DomainDdl {
                 : ExprTree.map(expression, DomainDdl::named);
     }
 
-    static UserType withChecks(UserType type, List<Check> checks) {
-        return changed(type, type.isNotNull(), type.defaultText(), checks);
-    }
-
-    private static UserType changed(
-            UserType type, boolean isNotNull, @Nullable String defaultText, List<Check> checks) {
-        return new UserType(
-                type.oid(),
-                type.namespace(),
-                type.name(),
-                type.kind(),
-                type.owner(),
-                type.array(),
-                type.labels(),
-                type.base(),
-                type.baseTypmod(),
-                type.dimensions(),
-                type.collation(),
-                isNotNull,
-                defaultText,
-                List.copyOf(checks),
-                type.references().stream()
-                        .filter(reference ->
-                                reference.dependent() == 0
-                                        ? defaultText != null
-                                        : checks.stream()
-                                                .anyMatch(check ->
-                                                        check.oid() == reference.dependent()))
-                        .toList());
-    }
-
     void alter(AlterDomainStmt statement) {
         var name = String.join(".", statement.typeName());
         var domain = new TypeDdl(ddl).get(statement.typeName());
@@ -237,17 +206,18 @@ final class DomainDdl {
             case SET_DEFAULT -> {
                 var written = statement.def();
                 var text = written == null ? null : defaultOf(written, domain);
-                var changed = changed(domain, domain.isNotNull(), text, checks);
+                var changed = domain.withDomainRules(domain.isNotNull(), text, checks);
                 if (text == null) {
                     ddl.put(changed);
                 } else {
                     store(changed);
                 }
             }
-            case DROP_NOT_NULL -> ddl.put(changed(domain, false, domain.defaultText(), checks));
+            case DROP_NOT_NULL ->
+                    ddl.put(domain.withDomainRules(false, domain.defaultText(), checks));
             case SET_NOT_NULL -> {
                 new DomainValidation(ddl, domain).checkNotNull();
-                ddl.put(changed(domain, true, domain.defaultText(), checks));
+                ddl.put(domain.withDomainRules(true, domain.defaultText(), checks));
             }
             case ADD_CONSTRAINT -> add(statement, domain, checks);
             case DROP_CONSTRAINT -> remove(statement, domain, checks);
@@ -272,7 +242,7 @@ final class DomainDdl {
             new DomainValidation(ddl, domain).check(check);
         }
         checks.add(check);
-        store(withChecks(domain, checks));
+        store(domain.withChecks(checks));
     }
 
     private void remove(AlterDomainStmt statement, UserType domain, List<Check> checks) {
@@ -287,7 +257,7 @@ final class DomainDdl {
             ddl.notice(message + ", skipping");
             return;
         }
-        ddl.put(withChecks(domain, checks));
+        ddl.put(domain.withChecks(checks));
     }
 
     private void validate(AlterDomainStmt statement, UserType domain, List<Check> checks) {
@@ -298,7 +268,7 @@ final class DomainDdl {
                 if (!check.isValidated()) {
                     new DomainValidation(ddl, domain).check(check);
                     checks.set(i, new Check(check.oid(), name, check.expression(), true));
-                    ddl.put(withChecks(domain, checks));
+                    ddl.put(domain.withChecks(checks));
                 }
                 return;
             }

@@ -33,7 +33,7 @@ final class ExclusionDdl {
         for (var element : elements) {
             var name = element.name();
             if (name != null && table.column(name) == null) {
-                ColumnDdl.checkNoIndex(name);
+                SystemColumnNames.checkNoIndex(name);
                 throw new SqlException(
                         SqlState.UNDEFINED_COLUMN,
                         "column \"" + name + "\" named in key does not exist");

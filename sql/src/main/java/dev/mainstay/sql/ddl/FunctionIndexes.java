@@ -38,19 +38,6 @@ final class FunctionIndexes {
 
     private final DdlStatement ddl;
 
-    /// Restarts the statement, which then marks the index invalid. The new definition is accepted,
-    /// as in PostgreSQL, so that the user can mend the rows and run REINDEX.
-    static final class RebuildFailure extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        final int index;
-
-        RebuildFailure(int index, SqlException cause) {
-            super(cause.getMessage(), cause);
-            this.index = index;
-        }
-    }
-
     FunctionIndexes(DdlStatement ddl) {
         this.ddl = ddl;
     }
@@ -151,7 +138,7 @@ final class FunctionIndexes {
             new Reindex(ddl).run(table, List.of(index));
         } catch (SqlException e) {
             throw BODY_ERROR_CLASSES.contains(e.state().code().substring(0, 2))
-                    ? new RebuildFailure(index.oid(), e)
+                    ? new DdlRunner.RebuildFailure(index.oid(), e)
                     : e;
         }
         ddl.notice(

@@ -65,7 +65,7 @@ final class IndexPhases {
 
     private void inPhase(Consumer<DdlStatement> work) {
         phases.run(() ->
-                DdlExecutor.run(
+                DdlRunner.run(
                         context.get(),
                         ddl -> {
                             work.accept(ddl);

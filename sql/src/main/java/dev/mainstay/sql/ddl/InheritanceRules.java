@@ -130,7 +130,7 @@ final class InheritanceRules {
             return;
         }
         if (constraint.contype() == TableElement.ConstrType.EXCLUSION) {
-            throw PartitionKeyDdl.noExclusion();
+            throw PartitionedTableRules.noExclusion();
         }
         if (constraint.indexname() != null) {
             throw new SqlException(

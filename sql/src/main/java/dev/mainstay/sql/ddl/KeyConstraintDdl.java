@@ -102,7 +102,7 @@ final class KeyConstraintDdl {
         var seen = new ArrayList<String>();
         for (var name : key.columns) {
             if (table.column(name) == null) {
-                ColumnDdl.checkNoIndex(name);
+                SystemColumnNames.checkNoIndex(name);
                 throw new SqlException(
                                 SqlState.UNDEFINED_COLUMN,
                                 "column \"" + name + "\" named in key does not exist")
@@ -126,7 +126,7 @@ final class KeyConstraintDdl {
         if (key.isPrimary()) {
             for (var name : key.columns) {
                 if (table.column(name) == null) {
-                    ColumnDdl.checkNoIndex(name);
+                    SystemColumnNames.checkNoIndex(name);
                     throw DdlErrors.noColumn(name, table.name);
                 }
             }

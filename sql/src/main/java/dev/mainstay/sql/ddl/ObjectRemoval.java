@@ -355,8 +355,8 @@ final class ObjectRemoval {
             if (object instanceof UserType type
                     && type.checks().stream().anyMatch(check -> check.oid() == oid)) {
                 ddl.put(
-                        DomainDdl.withChecks(
-                                type, type.checks().stream().filter(c -> c.oid() != oid).toList()));
+                        type.withChecks(
+                                type.checks().stream().filter(c -> c.oid() != oid).toList()));
                 return;
             }
         }

@@ -71,8 +71,7 @@ final class OwnershipDdl {
             if (object instanceof Relation table) {
                 table.rowSecurity().policies().stream()
                         .filter(policy -> policy.roles().contains(role))
-                        .forEach(policy ->
-                                add(catalog, owned, "target of ", PolicyDdl.address(policy)));
+                        .forEach(policy -> add(catalog, owned, "target of ", policy.address()));
             }
             var address = ownedBy(role, object);
             if (address != null) {
@@ -221,7 +220,7 @@ final class OwnershipDdl {
         }
         ddl.permissions().checkTypeOwner(oid, relation.owner());
         ddl.permissions().checkNewOwner(owner, relation.namespace());
-        change(relation, owner);
+        new SequenceDdl(ddl).changeOwner(relation, owner);
     }
 
     private static UserType withOwner(UserType type, int owner) {
@@ -241,19 +240,6 @@ final class OwnershipDdl {
                 type.defaultText(),
                 type.checks(),
                 type.references());
-    }
-
-    /// Changes the owner of a relation and of the sequences that its columns own.
-    void change(Relation relation, int owner) {
-        var draft = new RelationDraft(relation);
-        draft.owner = owner;
-        ddl.put(draft.build());
-        for (var other : ddl.view().relationsMentioning(relation.oid())) {
-            var sequence = other.sequence();
-            if (sequence != null && sequence.ownerTable() == relation.oid()) {
-                change(other, owner);
-            }
-        }
     }
 
     /// REASSIGN OWNED.

@@ -5,17 +5,18 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.ast.TableStmt.IndexStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// ATTACH and DETACH PARTITION, for tables and for indexes.
 ///
@@ -99,15 +100,9 @@ final class PartitionDdl {
         }
     }
 
-    static Optional<Relation> defaultPartition(CatalogView catalog, Relation parent) {
-        return catalog.children(parent.oid()).stream()
-                .filter(partition -> requireNonNull(partition.inheritance().bound()).isDefault())
-                .findAny();
-    }
-
     /// Returns the default partition with its descendants, or nothing.
     private List<Relation> ofDefault(Relation parent) {
-        return defaultPartition(ddl.view(), parent)
+        return InheritanceTree.defaultPartition(ddl.view(), parent)
                 .map(partition -> InheritanceTree.withAllDescendants(ddl.view(), partition))
                 .orElse(List.of());
     }
@@ -162,7 +157,7 @@ final class PartitionDdl {
     /// Makes a partition a table of its own. It keeps its indexes, keys and checks, and loses the
     /// triggers of its parent.
     void detach(Relation parent, Relation partition) {
-        defaultPartition(ddl.view(), parent)
+        InheritanceTree.defaultPartition(ddl.view(), parent)
                 .ifPresent(table -> ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE));
         // A statement that routes rows through the parent holds the locks of the tables that it
         // fills.
@@ -318,5 +313,20 @@ final class PartitionDdl {
             });
             ddl.put(draft.build());
         }
+    }
+
+    /// Runs [CreateIndex], and gives the index to the table's partitions unless ONLY forbids it.
+    @Nullable Index createIndex(IndexStmt statement, boolean mayDefer) {
+        return new CreateIndex(ddl)
+                .run(
+                        statement,
+                        mayDefer,
+                        table -> {
+                            if (statement.relation().inh()) {
+                                PartitionParts.passDown(ddl, table, TableLockMode.SHARE);
+                            } else {
+                                invalidateNewIndexes(table);
+                            }
+                        });
     }
 }

@@ -18,7 +18,6 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.PartitionHash;
-import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
@@ -72,12 +71,6 @@ final class PartitionKeyDdl {
         table.storage = 0;
     }
 
-    static SqlException noExclusion() {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "exclusion constraints are not supported on partitioned tables");
-    }
-
     static SqlException noParameter(String name) {
         return new SqlException(
                 SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"" + name + "\"");
@@ -90,7 +83,7 @@ final class PartitionKeyDdl {
     private Part part(PartitionElem element, PartitionKey.Strategy strategy) {
         var name = element.name();
         if (name != null && table.column(name) == null) {
-            throw (ColumnDdl.isSystem(name)
+            throw (SystemColumnNames.isSystem(name)
                             ? invalid("cannot use system column \"" + name + "\" in partition key")
                             : new SqlException(
                                     SqlState.UNDEFINED_COLUMN,
@@ -181,56 +174,5 @@ final class PartitionKeyDdl {
                 .contains(
                         new Reference(
                                 table.oid(), BuiltInObjects.CLASS_RELATION, table.oid(), column));
-    }
-
-    /// Refuses the indexes and constraints that the partitions of a table could not enforce, each
-    /// by itself.
-    static void checkParts(Relation table) {
-        for (var index : table.indexes()) {
-            if (index.isExclusion()) {
-                throw noExclusion();
-            }
-            if (index.isUnique()) {
-                requireNonNull(table.inheritance().key())
-                        .parts()
-                        .forEach(part -> checkCovered(table, index, part));
-            }
-        }
-        for (var constraint : table.constraints()) {
-            if (constraint.kind() == ConstraintKind.CHECK && constraint.isNoInherit()) {
-                throw DdlErrors.invalidTable(
-                        "cannot add NO INHERIT constraint to partitioned table \""
-                                + table.name()
-                                + "\"");
-            }
-        }
-    }
-
-    private static void checkCovered(Relation table, Relation.Index index, Part part) {
-        var kind = index.isPrimary() ? "PRIMARY KEY" : "UNIQUE";
-        if (part.column() == 0) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "unsupported %s constraint with partition key definition"
-                                    .formatted(kind))
-                    .withDetail(
-                            kind
-                                    + " constraints cannot be used when partition keys include"
-                                    + " expressions.");
-        }
-        if (index.parts().stream()
-                .noneMatch(own ->
-                        own.column() == part.column() && own.collation() == part.collation())) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "unique constraint on partitioned table must include all partitioning"
-                                    + " columns")
-                    .withDetail(
-                            "%s constraint on table \"%s\" lacks column \"%s\" which is part of the partition key."
-                                    .formatted(
-                                            kind,
-                                            table.name(),
-                                            table.column(part.column()).name()));
-        }
     }
 }

@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterPolicyStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreatePolicyStmt;
 import dev.mainstay.sql.ast.RoleSpec;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
@@ -104,11 +103,7 @@ final class PolicyDdl {
         }
         ddl.permissions().checkOwner(found, "relation");
         ddl.lock(found.relation(), TableLockMode.ACCESS_EXCLUSIVE);
-        return address(policy);
-    }
-
-    static ObjectAddress address(Policy policy) {
-        return new ObjectAddress(BuiltInObjects.CLASS_POLICY, policy.oid(), 0);
+        return policy.address();
     }
 
     /// Returns the policy, or throws 42704.
@@ -145,7 +140,7 @@ final class PolicyDdl {
         for (var policy : table.rowSecurity().policies()) {
             var left = policy.roles().stream().filter(role -> !roles.contains(role)).toList();
             if (left.isEmpty()) {
-                orphans.add(address(policy));
+                orphans.add(policy.address());
             } else {
                 draft.rowSecurity = draft.rowSecurity.with(policy.withRoles(left));
             }

@@ -232,7 +232,7 @@ final class PublicationMemberDdl {
         var numbers = new TreeSet<Integer>();
         for (var name : names) {
             var column = table.column(name);
-            if (column == null && !ColumnDdl.isSystem(name)) {
+            if (column == null && !SystemColumnNames.isSystem(name)) {
                 throw DdlErrors.noColumn(name, table.name());
             }
             if (column == null || column.isGenerated()) {

@@ -51,7 +51,7 @@ final class Reindex {
         ddl.checkUnused(table, clustered == null ? "VACUUM" : "CLUSTER");
         if (clustered != null && ddl.allows(Feature.TABLE_FLAGS)) {
             var draft = new RelationDraft(table);
-            new TableFlagDdl(ddl, draft).clusterOn(clustered);
+            draft.clusterOn(clustered);
             if (!draft.flags.equals(table.flags())) {
                 table = draft.build();
                 ddl.put(table);

@@ -13,6 +13,8 @@ import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.TableFlags;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -182,5 +184,28 @@ final class RelationDraft {
     void refer(int dependent, List<Reference> now) {
         references.removeIf(reference -> reference.dependent() == dependent);
         references.addAll(now);
+    }
+
+    /// Runs CLUSTER ON or, with null, SET WITHOUT CLUSTER.
+    void clusterOn(@Nullable String index) {
+        if (index == null) {
+            flags = flags.withClusteredIndex(0);
+            return;
+        }
+        var found =
+                indexes.stream()
+                        .filter(one -> one.name().equals(index))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new SqlException(
+                                        SqlState.UNDEFINED_OBJECT,
+                                        "index \"%s\" for table \"%s\" does not exist"
+                                                .formatted(index, name)));
+        if (found.predicate() != null) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot cluster on partial index \"" + index + "\"");
+        }
+        flags = flags.withClusteredIndex(found.oid());
     }
 }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RowSecurity.Policy;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -95,7 +96,7 @@ final class RemovalLocks {
         var parent = InheritanceTree.partitionedParent(ddl.view(), relation);
         if (parent != null && isWhole(node, relation) && parents.add(parent.oid())) {
             add(parent);
-            PartitionDdl.defaultPartition(ddl.view(), parent).ifPresent(this::add);
+            InheritanceTree.defaultPartition(ddl.view(), parent).ifPresent(this::add);
         }
     }
 
@@ -135,7 +136,7 @@ final class RemovalLocks {
                 table.columns().stream()
                         .filter(column -> column.defaultText() != null)
                         .map(column -> ObjectDependencies.columnDefault(table, column.number()));
-        var policies = table.rowSecurity().policies().stream().map(PolicyDdl::address);
+        var policies = table.rowSecurity().policies().stream().map(Policy::address);
         return Stream.of(constraints, triggers, defaults, policies).flatMap(part -> part);
     }
 

@@ -166,7 +166,7 @@ final class RenameDdl {
         var old = String.valueOf(statement.subname());
         var column = relation.column(old);
         if (column == null) {
-            ColumnDdl.checkNotSystem("rename", old);
+            SystemColumnNames.checkNotSystem("rename", old);
             throw new SqlException(
                     SqlState.UNDEFINED_COLUMN, "column \"" + old + "\" does not exist");
         }
@@ -189,7 +189,7 @@ final class RenameDdl {
                     "column \"%s\" of relation \"%s\" already exists"
                             .formatted(name, relation.name()));
         }
-        ColumnDdl.checkNotSystem(name);
+        SystemColumnNames.checkNotSystem(name);
         var draft = new RelationDraft(relation);
         draft.change(requireNonNull(relation.column(old)), changed -> changed.withName(name));
         replace(draft.build());
@@ -383,7 +383,7 @@ final class RenameDdl {
                                                 check.isValidated())
                                         : check)
                         .toList();
-        ddl.put(DomainDdl.withChecks(domain, checks));
+        ddl.put(domain.withChecks(checks));
     }
 
     void run(AlterObjectSchemaStmt statement) {

@@ -233,4 +233,17 @@ final class SequenceDdl {
         }
         return null;
     }
+
+    /// Changes the owner of a relation and of the sequences that its columns own.
+    void changeOwner(Relation relation, int owner) {
+        var draft = new RelationDraft(relation);
+        draft.owner = owner;
+        ddl.put(draft.build());
+        for (var other : ddl.view().relationsMentioning(relation.oid())) {
+            var sequence = other.sequence();
+            if (sequence != null && sequence.ownerTable() == relation.oid()) {
+                changeOwner(other, owner);
+            }
+        }
+    }
 }

@@ -16,7 +16,7 @@ public final class StorageSwap {
     /// knows. Takes no lock, and leaves the catalog as it is.
     public static Relation prepare(Relation table, DdlContext context) {
         var prepared = new AtomicReference<Relation>();
-        DdlExecutor.run(
+        DdlRunner.run(
                 context,
                 ddl -> {
                     prepared.set(new TableRebuild(ddl).renumbered(new RelationDraft(table)));
@@ -30,7 +30,7 @@ public final class StorageSwap {
     /// readers go on. Returns false, and changes nothing, if DDL has changed the table meanwhile.
     public static boolean install(Relation table, Relation prepared, DdlContext context) {
         long installed =
-                DdlExecutor.run(
+                DdlRunner.run(
                         context,
                         ddl -> {
                             if (!table.equals(ddl.view().relation(table.oid()))) {
@@ -50,7 +50,7 @@ public final class StorageSwap {
 
     /// Gives up the prepared storage.
     public static void discard(Relation prepared, DdlContext context) {
-        DdlExecutor.run(
+        DdlRunner.run(
                 context,
                 ddl -> {
                     new TableRebuild(ddl).discard(prepared);

@@ -330,8 +330,10 @@ final class StoredSqlRewrite {
             var condition = known.expressions.get(trigger.oid());
             return condition == null
                     ? trigger
-                    : TriggerDdl.withCondition(
-                            trigger, deparser.triggerCondition(condition.getFirst(), relation));
+                    : trigger.with(
+                            trigger.name(),
+                            deparser.triggerCondition(condition.getFirst(), relation),
+                            trigger.enabled());
         });
         writeKey(draft, known.expressions.getOrDefault(draft.oid, List.of()).iterator());
         draft.indexes.replaceAll(index -> {

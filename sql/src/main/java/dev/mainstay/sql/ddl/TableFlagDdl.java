@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The actions of ALTER TABLE that change [TableFlags].
 final class TableFlagDdl {
@@ -43,28 +42,5 @@ final class TableFlagDdl {
         }
         boolean isDisabled = keywords.toUpperCase(Locale.ROOT).startsWith("DISABLE");
         table.flags = table.flags.withDisabledKeys(isDisabled ? List.copyOf(keys) : List.of());
-    }
-
-    /// Runs CLUSTER ON or, with null, SET WITHOUT CLUSTER.
-    void clusterOn(@Nullable String name) {
-        if (name == null) {
-            table.flags = table.flags.withClusteredIndex(0);
-            return;
-        }
-        var index =
-                table.indexes.stream()
-                        .filter(one -> one.name().equals(name))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new SqlException(
-                                        SqlState.UNDEFINED_OBJECT,
-                                        "index \"%s\" for table \"%s\" does not exist"
-                                                .formatted(name, table.name)));
-        if (index.predicate() != null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "cannot cluster on partial index \"" + name + "\"");
-        }
-        table.flags = table.flags.withClusteredIndex(index.oid());
     }
 }

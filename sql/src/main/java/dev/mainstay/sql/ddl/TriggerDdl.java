@@ -323,32 +323,7 @@ final class TriggerDdl {
     }
 
     private static Trigger with(Trigger trigger, String name, TriggerFiring enabled) {
-        return changed(trigger, name, trigger.condition(), enabled);
-    }
-
-    static Trigger withCondition(Trigger trigger, String condition) {
-        return changed(trigger, trigger.name(), condition, trigger.enabled());
-    }
-
-    private static Trigger changed(
-            Trigger trigger, String name, @Nullable String condition, TriggerFiring enabled) {
-        return new Trigger(
-                trigger.oid(),
-                name,
-                trigger.function(),
-                trigger.isBefore(),
-                trigger.isForEachRow(),
-                trigger.events(),
-                trigger.columns(),
-                condition,
-                trigger.arguments(),
-                enabled,
-                trigger.isConstraint(),
-                trigger.isDeferrable(),
-                trigger.isDeferred(),
-                trigger.oldTable(),
-                trigger.newTable(),
-                trigger.isInstead());
+        return trigger.with(name, trigger.condition(), enabled);
     }
 
     /// Enables or disables triggers.

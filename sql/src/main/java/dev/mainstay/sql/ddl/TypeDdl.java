@@ -10,6 +10,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +175,7 @@ final class TypeDdl {
         for (var table : ddl.view().relationsUsingType(type.oid())) {
             if (table.storage() != 0
                     && table.columns().stream().anyMatch(users::isUsedByNestedDomain)) {
-                throw Feature.FORMER_LABELS.unavailable();
+                throw ReplicatedStore.unavailable(Feature.FORMER_LABELS);
             }
         }
     }

@@ -14,6 +14,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Phases;
+import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.subscription.RemoteRelation;
@@ -21,6 +22,7 @@ import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -38,6 +40,15 @@ public interface Engine {
 
     /// Creates the services of a new session.
     EngineServices services(Env env, int databaseOid);
+
+    /// Creates the dispatcher of a new session.
+    Dispatcher dispatcher(SessionContext session);
+
+    /// Creates the monitoring views of a new session.
+    ServerRows views(SessionContext session);
+
+    /// Answers a request about this node's sessions; no rows if this build does not know it.
+    List<Map<String, @Nullable Object>> answer(Sessions sessions, String question);
 
     /// Returns this node's counters for the tables of a database.
     TableActivity activity(int databaseOid);

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import java.util.ArrayList;
@@ -64,5 +66,13 @@ final class MemberRows {
             case 't' -> in.text();
             default -> throw in.malformed("unknown kind of value: " + kind);
         };
+    }
+
+    /// Returns the role of a `pg_stat_activity` row. Members of older builds send only its name.
+    static @Nullable Role roleOf(Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
+        if (row.get("usesysid") instanceof Long oid) {
+            return catalog.role(oid.intValue());
+        }
+        return row.get("usename") instanceof String name ? catalog.role(name) : null;
     }
 }

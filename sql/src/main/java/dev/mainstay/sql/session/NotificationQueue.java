@@ -15,12 +15,14 @@ public final class NotificationQueue {
     private record Delivery(NotificationHub.Batch batch, ByteBuffer unread, Set<String> channels) {}
 
     private final Queue<Delivery> waiting = new ArrayDeque<>();
-    private final SessionClient client;
+    private final Runnable wakeClient;
+    private final Runnable terminateClient;
     private long bytes;
     private boolean isOverflowed;
 
-    NotificationQueue(SessionClient client) {
-        this.client = client;
+    NotificationQueue(Runnable wakeClient, Runnable terminateClient) {
+        this.wakeClient = wakeClient;
+        this.terminateClient = terminateClient;
     }
 
     void put(NotificationHub.Batch batch, Set<String> channels) {
@@ -33,7 +35,7 @@ public final class NotificationQueue {
         }
         // One wake-up is enough, since the consumer drains the whole queue.
         if (wasEmpty) {
-            client.notifyLater();
+            wakeClient.run();
         }
     }
 
@@ -73,7 +75,7 @@ public final class NotificationQueue {
             isOverflowed = true;
             clear();
         }
-        client.terminate();
+        terminateClient.run();
     }
 
     synchronized boolean isOverflowed() {

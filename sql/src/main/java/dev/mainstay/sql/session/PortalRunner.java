@@ -21,7 +21,7 @@ final class PortalRunner {
     private final SessionContext context;
     private final SessionClient client;
     private final StatementCompiler compiler;
-    private final StatementDispatcher dispatcher;
+    private final Dispatcher dispatcher;
 
     /// How to retry the only Execute since the last Sync; null if there is nothing to retry.
     private @Nullable Retry retryAtSync;

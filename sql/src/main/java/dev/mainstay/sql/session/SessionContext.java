@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// All state of one session, shared by the classes that execute its statements. Also coordinates
 /// what spans several parts: beginning a statement, calling a function, commit and rollback.
-final class SessionContext {
+public final class SessionContext {
 
     /// The classes of errors that say nothing about the data or the catalog.
     private static final Set<String> TRANSIENT = Set.of("08", "25", "40", "53", "55", "57");
@@ -66,7 +66,7 @@ final class SessionContext {
     final SessionServices sessionServices;
     final EngineServices engineServices;
     final StatementCompiler compiler;
-    final StatementDispatcher dispatcher;
+    final Dispatcher dispatcher;
     final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
     final StatementAttempt attempt = new StatementAttempt();
@@ -130,14 +130,14 @@ final class SessionContext {
         this.env = new SessionEnv(this);
 
         this.listening = new ListenState(this);
-        this.inbox = new NotificationQueue(client);
+        this.inbox = new NotificationQueue(client::notifyLater, client::terminate);
         this.sessionServices =
                 new SessionServices(
                         state,
                         node,
                         locks,
                         listening,
-                        new SessionViews(this),
+                        node.engine().views(this),
                         this::transaction,
                         () -> catalog.newest(node.transactions(), databaseOid, Recency.STRICT),
                         (function, detail) -> client.audit(new AuditedChange(function, detail)),
@@ -152,7 +152,7 @@ final class SessionContext {
         this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);
         this.compiler = new StatementCompiler(this);
-        this.dispatcher = new StatementDispatcher(this, compiler);
+        this.dispatcher = node.engine().dispatcher(this);
     }
 
     /// Ends the lock wait of the session's thread. Called by other threads.
@@ -215,7 +215,7 @@ final class SessionContext {
                 return e;
             }
         }
-        return transaction == null ? error : InternalCommits.explain(error, transaction);
+        return transaction == null ? error : InternalCommits.explain(error, transaction::id);
     }
 
     /// See [dev.mainstay.sql.txn.TablesInUse#renewView]. With a fixed snapshot only the catalog is
@@ -429,5 +429,18 @@ final class SessionContext {
 
     void warn(SqlState state, String message) {
         client.sendNotice(Notice.warning(state, message));
+    }
+
+    /// Throws 25001 unless the statement is a transaction of its own.
+    void checkAlone(String tag) {
+        if (block.isOpen() || (isInImplicitBlock && !isInside())) {
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    tag + " cannot run inside a transaction block");
+        }
+        if (isInside()) {
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION, tag + " cannot be executed from a function");
+        }
     }
 }

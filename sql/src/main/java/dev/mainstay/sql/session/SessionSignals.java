@@ -40,7 +40,7 @@ final class SessionSignals implements BackendSignals {
     public boolean send(Signal signal, @Nullable String member, int processId) {
         for (var row : ask(member, ACTIVITY)) {
             if (row.get("pid") instanceof Integer id && id == processId) {
-                checkAllowed(signal, SessionViews.roleOf(row, context.view()));
+                checkAllowed(signal, MemberRows.roleOf(row, context.view()));
                 context.attempt.forbid();
                 context.client.audit(
                         new AuditedChange(signal + " SESSION", Integer.toString(processId)));
@@ -79,7 +79,7 @@ final class SessionSignals implements BackendSignals {
                     if (row.get("datid") instanceof Long oid
                             && oid.intValue() == database
                             && row.get("pid") instanceof Integer id) {
-                        var role = SessionViews.roleOf(row, context.view());
+                        var role = MemberRows.roleOf(row, context.view());
                         found.put(id, new Connected(member, id, role));
                     }
                 };
@@ -99,7 +99,7 @@ final class SessionSignals implements BackendSignals {
 
     private List<Map<String, @Nullable Object>> ask(@Nullable String member, String question) {
         if (member == null) {
-            return SessionViews.rowsFor(context.node, question);
+            return context.engine().answer(context.node, question);
         }
         var told = context.env.engine().cluster().askSessions(member, question.getBytes(UTF_8));
         if (told.length == 0) {

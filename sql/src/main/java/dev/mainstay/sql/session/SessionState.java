@@ -185,7 +185,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public void checkOutsideBlock(String statement) {
-        context.dispatcher.checkAlone(statement);
+        context.checkAlone(statement);
     }
 
     @Override

@@ -2,8 +2,6 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Backends.Activity;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the system views about sessions: their activity, locks, cursors, prepared statements and
 /// statistics.
-final class SessionViews implements ServerRows {
+public final class SessionViews implements ServerRows {
 
     private static final double MILLI = 1_000;
 
@@ -39,7 +37,7 @@ final class SessionViews implements ServerRows {
 
     private final SessionContext context;
 
-    SessionViews(SessionContext context) {
+    public SessionViews(SessionContext context) {
         this.context = context;
     }
 
@@ -149,13 +147,8 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// Serves another member's request about this node's sessions.
-    static byte[] serveRequest(Sessions sessions, byte[] question) {
-        return MemberRows.encode(rowsFor(sessions, new String(question, StandardCharsets.UTF_8)));
-    }
-
     /// Returns the rows for a request; none if this build does not know the request.
-    static List<Map<String, @Nullable Object>> rowsFor(Sessions sessions, String question) {
+    public static List<Map<String, @Nullable Object>> rowsFor(Sessions sessions, String question) {
         return switch (question) {
             case "pg_stat_activity" -> activities(sessions);
             case "pg_locks" -> new LockView(sessions, null).rows();
@@ -254,7 +247,7 @@ final class SessionViews implements ServerRows {
         var privileges = self == null ? null : new RolePrivileges(context.view(), self);
         boolean seesAll = privileges != null && privileges.hasPrivilegesOf(READ_ALL_STATS);
         for (var row : rows) {
-            var role = roleOf(row, context.view());
+            var role = MemberRows.roleOf(row, context.view());
             if (role != null) {
                 row.put("usesysid", Integer.toUnsignedLong(role.oid()));
                 row.put("usename", role.name());
@@ -268,14 +261,6 @@ final class SessionViews implements ServerRows {
             }
         }
         return rows;
-    }
-
-    /// Returns the role of a `pg_stat_activity` row. Members of older builds send only its name.
-    static @Nullable Role roleOf(Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
-        if (row.get("usesysid") instanceof Long oid) {
-            return catalog.role(oid.intValue());
-        }
-        return row.get("usename") instanceof String name ? catalog.role(name) : null;
     }
 
     /// Hides the query texts of users whose sessions the current user may not see.

@@ -11,6 +11,7 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,8 +53,8 @@ public final class Sessions implements Backends, AutoCloseable {
     private final LoadHistory load = new LoadHistory(statistics);
     final StatementTimes statements = new StatementTimes();
 
-    /// The sessions of this node's subscription workers, by process id.
-    final Map<Integer, SubscriptionSession> subscriptions = new ConcurrentHashMap<>();
+    /// The status of this node's subscription workers, by process id.
+    final Map<Integer, SubscriptionStatus> subscriptions = new ConcurrentHashMap<>();
 
     private final LsnTimeline written = new LsnTimeline();
     final SnapshotEviction eviction = new SnapshotEviction();
@@ -359,7 +360,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// Serves another member's request about these sessions; see [Cluster#askSessions].
     public byte[] serveRequest(byte[] question) {
-        return SessionViews.serveRequest(this, question);
+        return MemberRows.encode(engine.answer(this, new String(question, StandardCharsets.UTF_8)));
     }
 
     @Override

@@ -10,8 +10,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,18 +22,6 @@ final class SettingCommands {
 
     SettingCommands(SessionContext context) {
         this.context = context;
-    }
-
-    static List<ResultColumn> columns(VariableShowStmt show) {
-        var text = Types.get(Oids.TEXT);
-        if (show.name().equals("all")) {
-            return List.of(
-                    new ResultColumn("name", text),
-                    new ResultColumn("setting", text),
-                    new ResultColumn("description", text));
-        }
-        var setting = SettingList.find(show.name());
-        return List.of(new ResultColumn(setting == null ? show.name() : setting.name(), text));
     }
 
     RunningStatement show(VariableShowStmt show) {
@@ -65,7 +51,7 @@ final class SettingCommands {
             }
             rows.add(new @Nullable Object[] {value});
         }
-        return RunningStatement.of(columns(show), rows.iterator(), "SHOW");
+        return RunningStatement.of(UtilityColumns.of(show), rows.iterator(), "SHOW");
     }
 
     RunningStatement set(VariableSetStmt statement) {

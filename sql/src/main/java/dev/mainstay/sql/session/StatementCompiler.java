@@ -71,9 +71,9 @@ final class StatementCompiler {
         }
         var columns =
                 switch (source.statement()) {
-                    case ExplainStmt explain -> ExplainCommand.columns(explain);
-                    case WaitStmt _ -> WaitCommand.COLUMNS;
-                    case VariableShowStmt show -> SettingCommands.columns(show);
+                    case ExplainStmt explain -> UtilityColumns.of(explain);
+                    case WaitStmt _ -> UtilityColumns.WAIT;
+                    case VariableShowStmt show -> UtilityColumns.of(show);
                     case ExecuteStmt execute ->
                             context.statements.get(execute.name()).compiled.columns();
                     case FetchStmt fetch when !fetch.ismove() ->
@@ -90,7 +90,7 @@ final class StatementCompiler {
             case PreparableStmt preparable ->
                     CatalogUpdates.query(preparable) == null ? preparable : null;
             case ExplainStmt explain when TableFromQuery.query(explain.query()) != null ->
-                    ExplainCommand.isRun(explain) ? null : TableFromQuery.query(explain.query());
+                    isRun(explain) ? null : TableFromQuery.query(explain.query());
             case ExplainStmt explain -> planned(explain.query());
             case DeclareCursorStmt declare -> declare.query();
             default -> null;
@@ -189,7 +189,7 @@ final class StatementCompiler {
 
     private static @Nullable List<ResultColumn> columns(Statement statement, Prepared prepared) {
         return switch (statement) {
-            case ExplainStmt explain -> ExplainCommand.columns(explain);
+            case ExplainStmt explain -> UtilityColumns.of(explain);
             case DeclareCursorStmt _ -> null;
             case CallStmt _ when prepared.columns().isEmpty() -> null;
             default -> prepared.returnsRows() ? prepared.columns() : null;
@@ -266,5 +266,13 @@ final class StatementCompiler {
             return old == null && now == null;
         }
         return ResultColumn.haveSameShape(old, now);
+    }
+
+    static boolean isRun(ExplainStmt statement) {
+        return statement.options().stream()
+                .anyMatch(option ->
+                        option.defname().equals("analyze")
+                                && !Set.of("off", "false", "0")
+                                        .contains(String.valueOf(option.text())));
     }
 }

@@ -11,7 +11,6 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.txn.ReadProof;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts compiled statements: sends planned statements and DDL to the [Engine], and each utility
 /// statement to its command class, like PostgreSQL's `ProcessUtility`.
-final class StatementDispatcher {
+public final class StatementDispatcher implements Dispatcher {
 
     private final SessionContext context;
     private final SettingCommands settings;
@@ -35,27 +34,28 @@ final class StatementDispatcher {
     private final CopyCommand copy;
     private final RoutineExecutor functions;
 
-    StatementDispatcher(SessionContext context, StatementCompiler compiler) {
-
+    public StatementDispatcher(SessionContext context) {
         this.context = context;
         this.settings = new SettingCommands(context);
         this.transactions = new TransactionCommands(context);
         this.cursors = new CursorCommands(context);
-        this.prepared = new PreparedCommands(context, compiler, this);
+        this.prepared = new PreparedCommands(context, context.compiler, this);
         this.explain = new ExplainCommand(context);
         this.maintenance = new MaintenanceCommands(context);
         this.copy = new CopyCommand(context);
         this.functions =
                 new RoutineExecutor(
-                        new SessionRoutineHost(context, compiler, this),
+                        new SessionRoutineHost(context, context.compiler, this),
                         new RoutineSessionState(context));
     }
 
-    RoutineExecutor routines() {
+    @Override
+    public RoutineExecutor routines() {
         return functions;
     }
 
-    RunningStatement start(CompiledStatement compiled, @Nullable Object[] arguments) {
+    @Override
+    public RunningStatement start(CompiledStatement compiled, @Nullable Object[] arguments) {
         if (writes(compiled)) {
             context.cancellation.noteWriting();
         }
@@ -101,10 +101,8 @@ final class StatementDispatcher {
         };
     }
 
-    /// Returns a portal's statement, and starts it first if Bind has not.
-    ///
-    /// @param isCurrent whether the portal was compiled for the current statement
-    RunningStatement startOrResume(Portal portal, boolean isCurrent) {
+    @Override
+    public RunningStatement startOrResume(Portal portal, boolean isCurrent) {
         if (!isCurrent) {
             context.expireProof();
         }
@@ -249,13 +247,13 @@ final class StatementDispatcher {
             case SessionStmt.CopyStmt copying -> copy.run(copying, compiled);
             case SessionStmt.VacuumStmt vacuum -> {
                 if (vacuum.isVacuumcmd()) {
-                    checkAlone("VACUUM");
+                    context.checkAlone("VACUUM");
                 }
                 yield define(compiled);
             }
             case SessionStmt.ReindexStmt _, SessionStmt.ClusterStmt _ -> define(compiled);
             case SessionStmt.AlterSystemStmt _ -> {
-                checkAlone("ALTER SYSTEM");
+                context.checkAlone("ALTER SYSTEM");
                 yield define(compiled);
             }
         };
@@ -285,13 +283,13 @@ final class StatementDispatcher {
         var tag = CommandTag.of(statement);
         boolean isConcurrent = isConcurrent(statement);
         if (isConcurrent) {
-            checkAlone(
+            context.checkAlone(
                     tag
                             + (statement instanceof TableStmt.AlterTableStmt ? " ... DETACH" : "")
                             + " CONCURRENTLY");
         } else if (statement instanceof ObjectStmt.CreatedbStmt
                 || statement instanceof ObjectStmt.DropdbStmt) {
-            checkAlone(tag);
+            context.checkAlone(tag);
         }
         context.asOf.checkPresent(tag);
         if (!context.block.isStandby()
@@ -352,17 +350,5 @@ final class StatementDispatcher {
             case ObjectStmt.DropStmt drop -> drop.concurrent();
             default -> false;
         };
-    }
-
-    void checkAlone(String tag) {
-        if (context.block.isOpen() || (context.isInImplicitBlock && !context.isInside())) {
-            throw new SqlException(
-                    SqlState.ACTIVE_SQL_TRANSACTION,
-                    tag + " cannot run inside a transaction block");
-        }
-        if (context.isInside()) {
-            throw new SqlException(
-                    SqlState.ACTIVE_SQL_TRANSACTION, tag + " cannot be executed from a function");
-        }
     }
 }

@@ -86,7 +86,7 @@ public final class SubscriptionSession implements AutoCloseable {
                 "synchronous_commit", level.equals("off") ? "local" : level);
         changes = new SubscriptionChanges(context, tables);
         status = new SubscriptionStatus(subscription.oid(), session.processId());
-        node.subscriptions.put(session.processId(), this);
+        node.subscriptions.put(session.processId(), status);
     }
 
     /// Reads how far the subscription has come, after waiting for DDL on it and for undecided

@@ -51,12 +51,14 @@ final class SubscriptionSignals implements SubscriptionWorkers {
     /// Executes a request about this node's workers.
     static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (var worker : sessions.subscriptions.values()) {
-            if (question.equals(STOP + worker.status().subscription())) {
-                worker.terminate();
+        sessions.subscriptions.forEach((processId, status) -> {
+            if (question.equals(STOP + status.subscription())) {
+                sessions.open().stream()
+                        .filter(session -> session.processId() == processId)
+                        .forEach(Session::terminate);
             }
-            rows.add(worker.status().row());
-        }
+            rows.add(status.row());
+        });
         return rows;
     }
 }

@@ -43,7 +43,7 @@ final class TransactionCommands {
             case ROLLBACK_TO -> rollbackTo(name);
             case PREPARE -> prepare(statement);
             case COMMIT_PREPARED, ROLLBACK_PREPARED -> {
-                context.dispatcher.checkAlone(CommandTag.of(statement));
+                context.checkAlone(CommandTag.of(statement));
                 throw new SqlException(
                         SqlState.UNDEFINED_OBJECT,
                         "prepared transaction with identifier \""

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// local reads are paused or delayed.
 final class WaitCommand {
 
-    static final List<ResultColumn> COLUMNS =
-            List.of(new ResultColumn("status", Types.get(Oids.TEXT)));
-
     private static final long POLL_NANOS = 500_000;
     private static final String PRIMARY = "primary_flush";
 
@@ -56,7 +53,7 @@ final class WaitCommand {
         }
         var rows = new ArrayList<@Nullable Object[]>();
         rows.add(new @Nullable Object[] {await(target, options)});
-        return RunningStatement.of(COLUMNS, rows.iterator(), "WAIT");
+        return RunningStatement.of(UtilityColumns.WAIT, rows.iterator(), "WAIT");
     }
 
     private static Options options(List<DefElem> given) {

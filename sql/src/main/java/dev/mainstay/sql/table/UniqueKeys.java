@@ -2,7 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.LoadedKeys;
+import dev.mainstay.sql.txn.LoadLocks;
 import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
@@ -124,7 +124,7 @@ final class UniqueKeys {
     }
 
     private byte @Nullable [] rowWithKey(byte[] key) {
-        LoadedKeys.await(transaction, key);
+        LoadLocks.awaitLoadedKey(transaction, key);
         var entry = transaction.getNewest(key);
         if (entry == null || keys.index().isPrimary()) {
             return entry == null ? null : key;

@@ -62,21 +62,21 @@ final class AsyncCommits {
         boolean isAfterOthers = session.isInFlight();
         session.checkNothingLost();
         boolean isFree = effects.lockTerm() == 0 || effects.lockTerm() == term;
-        var fenced =
+        var inTerm =
                 isFree && term != 0
                         ? effects.under(effects.id(), term).within(effects.timeoutMillis())
                         : effects;
         if (author != null
                 && term != 0
-                && fenced.lockTerm() == term
-                && fenced.spilled() == null
-                && cannotConflict(transaction, fenced)) {
-            var slot = window.enter(size(fenced), System.nanoTime());
+                && inTerm.lockTerm() == term
+                && inTerm.spilled() == null
+                && cannotConflict(transaction, inTerm)) {
+            var slot = window.enter(size(inTerm), System.nanoTime());
             if (slot != null) {
-                return commitAsync(transaction, fenced, session, author, slot);
+                return commitAsync(transaction, inTerm, session, author, slot);
             }
         }
-        return store.commitForClient(isAfterOthers ? fenced : effects);
+        return store.commitForClient(isAfterOthers ? inTerm : effects);
     }
 
     private boolean cannotConflict(Transaction transaction, Effects effects) {

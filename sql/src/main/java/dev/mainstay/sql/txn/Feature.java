@@ -1,11 +1,8 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
-
 /// Something that a node of an older build would refuse or misread, with the format that introduces
 /// it. A feature may be used once the group's format has reached that number: see
-/// [ReplicatedStore#allows]. The number of a released feature never changes.
+/// `ReplicatedStore.allows`. The number of a released feature never changes.
 public enum Feature {
     /// SQL's keys, transactions in parts, and everything else that the first release with SQL does.
     SQL(2, "SQL"),
@@ -126,17 +123,5 @@ public enum Feature {
 
     public String description() {
         return description;
-    }
-
-    /// Returns the error for a cluster whose format does not allow the feature yet.
-    public SqlException unavailable() {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        description + " cannot be used until the upgrade is finished")
-                .withDetail("Every member must read format %d.".formatted(format))
-                .withHint(
-                        "Finish the upgrade: start the new version on every member, or remove"
-                                + " the members that are gone. TABLE ha.upgrade_status lists"
-                                + " them.");
     }
 }

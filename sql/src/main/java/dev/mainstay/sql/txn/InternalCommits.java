@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Handles unknown outcomes of the commits that the engine makes on its own during a client's
@@ -33,9 +34,9 @@ public final class InternalCommits {
         }
     }
 
-    /// Turns the failure of an internal commit into 08007 for the client of `transaction`. Returns
+    /// Turns the failure of an internal commit into 08007 for the client of a transaction. Returns
     /// other errors unchanged.
-    public static SqlException explain(SqlException error, Transaction transaction) {
+    public static SqlException explain(SqlException error, LongSupplier transactionId) {
         if (error.state() != SqlState.CANNOT_CONNECT_NOW
                 || !UNKNOWN.equals(error.fields().detail())) {
             return error;
@@ -44,6 +45,7 @@ public final class InternalCommits {
                         SqlState.TRANSACTION_RESOLUTION_UNKNOWN,
                         "the outcome of a change outside the transaction is not known")
                 .withDetail(
-                        "Transaction %d is not committed. %s".formatted(transaction.id(), UNKNOWN));
+                        "Transaction %d is not committed. %s"
+                                .formatted(transactionId.getAsLong(), UNKNOWN));
     }
 }

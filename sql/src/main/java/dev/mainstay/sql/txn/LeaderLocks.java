@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that this node grants while it leads, to its own sessions and to those of other nodes.
@@ -83,9 +84,13 @@ public final class LeaderLocks {
 
     /// @param ownReclaims makes the sessions of this node reclaim their locks
     /// @param heapLimit the heap bytes of one owner's row locks at which they spill
-    LeaderLocks(ReplicatedStore store, Runnable ownReclaims, long heapLimit) {
+    LeaderLocks(
+            ReplicatedStore store,
+            UnaryOperator<RowPosition> locator,
+            Runnable ownReclaims,
+            long heapLimit) {
         table = new LockTable(heapLimit);
-        following = new FollowingRequests(table, row -> RowMoves.locate(store, row));
+        following = new FollowingRequests(table, locator);
         this.ownReclaims = ownReclaims;
         this.store = store;
         renewals = new DescriptorRenewals(store);

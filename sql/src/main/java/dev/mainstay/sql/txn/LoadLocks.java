@@ -6,6 +6,7 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -150,5 +151,21 @@ public final class LoadLocks {
         var descriptor = transaction.descriptorKey(relation);
         return new LockRequest(
                 Key.wrap(Arrays.copyOf(descriptor, descriptor.length + 1)), strength.mode());
+    }
+
+    /// Waits for the end of the COPY that has loaded a unique key, if there is such a COPY. The
+    /// caller must not hold the key's lock, which the COPY is about to take.
+    public static void awaitLoadedKey(Transaction transaction, byte[] key) {
+        var storage = transaction.session.loadedKeys.storageFor(key);
+        if (storage == null) {
+            return;
+        }
+        var request = LoadedKeys.lockOf(storage, RowLockMode.SHARE);
+        var locks = transaction.locks;
+        var loadedKey = ByteBuffer.wrap(key.clone()).putInt(1, storage).array();
+        if (!locks.holds(request) && transaction.store().record(loadedKey) != null) {
+            transaction.awaitPipelinedLocks();
+            locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
+        }
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// The unique keys that running COPYs have loaded into storage of their own, and not locked yet. A
 /// writer on this node treats such a key as locked by its COPY. Thread-safe.
@@ -28,21 +29,9 @@ public final class LoadedKeys {
         loaded.remove(storage, loadedStorage);
     }
 
-    /// Waits for the end of the COPY that has loaded a unique key, if there is such a COPY. The
-    /// caller must not hold the key's lock, which the COPY is about to take.
-    public static void await(Transaction transaction, byte[] key) {
-        var loaded = transaction.session.loadedKeys.loaded;
-        var storage = loaded.isEmpty() ? null : loaded.get(ByteBuffer.wrap(key).getInt(1));
-        if (storage == null) {
-            return;
-        }
-        var request = lockOf(storage, RowLockMode.SHARE);
-        var locks = transaction.locks;
-        var loadedKey = ByteBuffer.wrap(key.clone()).putInt(1, storage).array();
-        if (!locks.holds(request) && transaction.store().record(loadedKey) != null) {
-            transaction.awaitPipelinedLocks();
-            locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
-        }
+    /// Returns the storage of the keys that a COPY has loaded for the index of a key, if any.
+    @Nullable Integer storageFor(byte[] key) {
+        return loaded.isEmpty() ? null : loaded.get(ByteBuffer.wrap(key).getInt(1));
     }
 
     /// Returns a lock on the prefix of a storage's keys, which is no key of a row.

@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.RowPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 
 /// The registry of this node's transactions and sessions that hold locks, on whichever node leads.
 /// It reclaims their locks from a new leader, even while they wait for their clients. Thread-safe.
@@ -24,10 +26,10 @@ public final class LocalLockOwners {
     private final LeaderLocks locks;
     private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
 
-    LocalLockOwners(ReplicatedStore store, long heapLimit) {
+    LocalLockOwners(ReplicatedStore store, UnaryOperator<RowPosition> locator, long heapLimit) {
         this.heapLimit = heapLimit;
         this.store = store;
-        this.locks = new LeaderLocks(store, this::reclaimAll, heapLimit);
+        this.locks = new LeaderLocks(store, locator, this::reclaimAll, heapLimit);
     }
 
     LeaderLocks locks() {

@@ -281,7 +281,7 @@ final class OwnedLocks {
     /// @param advisory the session's locks
     /// @param commit the commit's id in the log, which differs from `number` if there is an
     ///   idempotency key
-    long fence(OwnedLocks advisory, long number, TxnId commit) {
+    long lockTerm(OwnedLocks advisory, long number, TxnId commit) {
         if (owner == null && advisory.owner == null) {
             return 0;
         }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Expect;
@@ -38,8 +40,20 @@ public interface ReplicatedStore {
     default void require(Feature feature) {
         awaitFormat();
         if (!allows(feature)) {
-            throw feature.unavailable();
+            throw unavailable(feature);
         }
+    }
+
+    /// Returns the error for a cluster whose format does not allow the feature yet.
+    static SqlException unavailable(Feature feature) {
+        return new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        feature.description() + " cannot be used until the upgrade is finished")
+                .withDetail("Every member must read format %d.".formatted(feature.format()))
+                .withHint(
+                        "Finish the upgrade: start the new version on every member, or remove"
+                                + " the members that are gone. TABLE ha.upgrade_status lists"
+                                + " them.");
     }
 
     /// Waits until the members of a new cluster have agreed on a format that includes SQL. Fails

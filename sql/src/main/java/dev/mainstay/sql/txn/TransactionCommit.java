@@ -102,7 +102,8 @@ final class TransactionCommit {
         return proposeWithIntents(effects, validation, log);
     }
 
-    /// Stages before the locks are fenced, and only once: intents outlast a change of leader.
+    /// Stages before the commit gets its lock term, and only once: intents outlast a change of
+    /// leader.
     private boolean proposeWithIntents(
             Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
         var staging = new IntentStaging(store);
@@ -127,7 +128,7 @@ final class TransactionCommit {
             }
             var id = id();
             long term =
-                    transaction.locks.fence(
+                    transaction.locks.lockTerm(
                             transaction.session.inCluster, transaction.number.get(), id);
             var result = log.apply(effects.validatedUpTo(validation.revision()).under(id, term));
             if (result != CommitResult.WRONG_TERM) {

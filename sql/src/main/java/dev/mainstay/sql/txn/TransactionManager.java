@@ -52,7 +52,7 @@ public final class TransactionManager {
     TransactionManager(ReplicatedStore store, long heapLimit) {
         this.heapLimit = heapLimit;
         this.store = store;
-        owners = new LocalLockOwners(store, heapLimit / 4);
+        owners = new LocalLockOwners(store, row -> RowMoves.locate(store, row), heapLimit / 4);
         locks = owners.locks();
         moves = new MoveCleanup(store, MOVES_PAUSE_NANOS);
         attempts = new IdempotentAttempts(store);

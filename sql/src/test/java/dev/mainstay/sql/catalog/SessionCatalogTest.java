@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionCatalogTest {
 
-    private final TransactionManager transactions = MemoryReplica.database();
+    private final TransactionManager transactions = MemoryReplica.standalone();
     private final CatalogStore store = new CatalogStore();
 
     /// A session with its transaction.

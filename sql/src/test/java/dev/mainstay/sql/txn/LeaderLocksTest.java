@@ -29,8 +29,8 @@ class LeaderLocksTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final TransactionManager leader = first.newDatabase();
-    private final TransactionManager follower = second.newDatabase();
+    private final TransactionManager leader = first.newTransactionManager();
+    private final TransactionManager follower = second.newTransactionManager();
 
     @BeforeEach
     void createTable() {

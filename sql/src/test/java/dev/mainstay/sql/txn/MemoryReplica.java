@@ -111,18 +111,18 @@ public final class MemoryReplica implements ReplicatedStore {
         nodes.add(this);
     }
 
-    /// A new database, with locks, over a new replica.
-    public static TransactionManager database() {
-        return new MemoryReplica().newDatabase();
+    /// Returns a transaction manager over a new replica.
+    public static TransactionManager standalone() {
+        return new MemoryReplica().newTransactionManager();
     }
 
-    /// The database of this node; only one.
-    public TransactionManager newDatabase() {
-        return newDatabase(TransactionManager.HEAP_BYTES);
+    /// Creates the transaction manager of this node, which has only one.
+    public TransactionManager newTransactionManager() {
+        return newTransactionManager(TransactionManager.HEAP_BYTES);
     }
 
     /// @param heapLimit the bytes at which transactions spill
-    public TransactionManager newDatabase(long heapLimit) {
+    public TransactionManager newTransactionManager(long heapLimit) {
         transactions = new TransactionManager(this, heapLimit);
         return transactions;
     }

@@ -10,7 +10,7 @@ class MoveCleanupTest {
     private static final byte[] NEW_KEY = "tabcd2".getBytes(StandardCharsets.UTF_8);
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
     private final MoveCleanup cleanup = new MoveCleanup(replica, 0);
 
     private Transaction begin() {

@@ -19,7 +19,7 @@ class RangeValidationTest {
     private static final byte[] VALUE = {1};
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase(8_000);
+    private final TransactionManager transactions = replica.newTransactionManager(8_000);
 
     private static byte[] key(int number) {
         return "tabcd%05d".formatted(number).getBytes(StandardCharsets.UTF_8);

@@ -25,8 +25,8 @@ class SpilledLocksTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final TransactionManager leader = first.newDatabase(HEAP_LIMIT);
-    private final TransactionManager follower = second.newDatabase(HEAP_LIMIT);
+    private final TransactionManager leader = first.newTransactionManager(HEAP_LIMIT);
+    private final TransactionManager follower = second.newTransactionManager(HEAP_LIMIT);
 
     private static Transaction begin(TransactionManager transactions) {
         var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
@@ -66,7 +66,7 @@ class SpilledLocksTest {
     @Test
     void requests_getTheSameAnswersAsWithoutSpilling() {
         long files = TempFile.filesCreated();
-        var plain = new MemoryReplica().newDatabase(Long.MAX_VALUE);
+        var plain = new MemoryReplica().newTransactionManager(Long.MAX_VALUE);
 
         assertThat(answers(leader)).isEqualTo(answers(plain)).contains(true, false);
         assertThat(TempFile.filesCreated()).isGreaterThan(files);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SpilledTransactionTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private TransactionManager transactions = replica.newDatabase(1_000);
+    private TransactionManager transactions = replica.newTransactionManager(1_000);
 
     private Transaction begin(Isolation isolation) {
         var transaction = transactions.begin(isolation, false, 0);
@@ -175,7 +175,7 @@ class SpilledTransactionTest {
     @ParameterizedTest
     @CsvSource({"1, 1000, 30", "2, 3000, 600", "3, 40000, 2000"})
     void readsAndCommits_matchTheModel(int seed, int heapLimit, int keys) {
-        transactions = replica.newDatabase(heapLimit);
+        transactions = replica.newTransactionManager(heapLimit);
         var random = new Random(seed + Long.getLong("seed", 0));
         long files = TempFile.filesCreated();
         for (int round = 0; round < 2; round++) {
@@ -194,7 +194,7 @@ class SpilledTransactionTest {
     @ParameterizedTest
     @CsvSource({"1, 2000", "2, 6000", "3, 20000"})
     void aLoadIntoAPrivateRange_matchesTheModel_whateverInterruptsIt(int seed, int heapLimit) {
-        transactions = replica.newDatabase(heapLimit);
+        transactions = replica.newTransactionManager(heapLimit);
         var random = new Random(seed + Long.getLong("seed", 0));
         var run = new Run(random, 1);
         run.transaction.addPrivateRange(bytes("t"), bytes("u"));
@@ -269,7 +269,7 @@ class SpilledTransactionTest {
     @Test
     void write_isLimitedUntilTheUpgradeIsFinished() {
         replica.setFormat(2);
-        transactions = replica.newDatabase();
+        transactions = replica.newTransactionManager();
         var transaction = begin(Isolation.READ_COMMITTED);
         var value = new byte[1 << 20];
         Arrays.fill(value, (byte) 1);

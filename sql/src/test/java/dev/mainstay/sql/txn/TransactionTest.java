@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TransactionTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final TransactionManager transactions = replica.newDatabase();
+    private final TransactionManager transactions = replica.newTransactionManager();
 
     private Transaction begin(Isolation isolation) {
         var transaction = transactions.begin(isolation, false, 0);
@@ -218,7 +218,7 @@ class TransactionTest {
 
         assertThat(transactions.allocate(counter, 1)).isEqualTo(1);
         assertThat(transactions.allocate(counter, 5)).isEqualTo(2);
-        var other = new MemoryReplica(replica).newDatabase();
+        var other = new MemoryReplica(replica).newTransactionManager();
         assertThat(other.allocate(counter, 1)).isEqualTo(7);
         assertThat(transactions.allocate(counter, 1)).isEqualTo(8);
     }
@@ -256,7 +256,7 @@ class TransactionTest {
 
         var successor = new MemoryReplica(replica);
         successor.setStandby(false);
-        var next = successor.newDatabase();
+        var next = successor.newTransactionManager();
         while (next.deleteGarbage()) {
             assertThat(rows(begin(Isolation.READ_COMMITTED), false)).hasSizeLessThan(15);
         }

@@ -58,8 +58,8 @@ class RemoteSessionsTest {
     private final LeaderLink link = new LeaderLink(7, _ -> channel, eventLoop);
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final TransactionManager leader = first.newDatabase();
-    private final TransactionManager follower = second.newDatabase();
+    private final TransactionManager leader = first.newTransactionManager();
+    private final TransactionManager follower = second.newTransactionManager();
 
     @BeforeEach
     void open() throws IOException {

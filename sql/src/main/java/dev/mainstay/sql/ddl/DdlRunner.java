@@ -1,0 +1,106 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.CatalogChangedException;
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Transaction;
+import java.util.HashMap;
+import java.util.function.ToLongFunction;
+
+/// Gives work on the catalog its [DdlStatement], and restarts the work when it has to.
+final class DdlRunner {
+
+    private DdlRunner() {}
+
+    /// Runs work on the catalog, and restarts it if concurrent DDL got in between.
+    static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
+        return run(context, false, work);
+    }
+
+    /// DDL changes the newest definitions at every isolation level. So if a fixed snapshot is out
+    /// of date, the work runs under a snapshot of its own.
+    ///
+    /// @param runsQuery whether the work stores a query's rows, which must be those of the snapshot
+    static long run(DdlContext context, boolean runsQuery, ToLongFunction<DdlStatement> work) {
+        var transaction = context.transaction();
+        try {
+            return attempt(context, transaction.tables().isSnapshotReplaceable(), work);
+        } catch (CatalogChangedException _) {
+            if (runsQuery) {
+                throw new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access due to concurrent update");
+            }
+        }
+        context.catalog().noteDdlAfterSnapshot(transaction);
+        long rows =
+                transaction
+                        .snapshots()
+                        .current()
+                        .call(() -> {
+                            takeSnapshot(transaction);
+                            return attempt(context, true, work);
+                        });
+        transaction.nextCommand();
+        return rows;
+    }
+
+    private static void takeSnapshot(Transaction transaction) {
+        transaction.tables().deferSnapshot();
+        transaction.beginStatement(true);
+    }
+
+    /// @param mayRestart whether to go on with a new snapshot after a [CatalogChangedException]
+    private static long attempt(
+            DdlContext context, boolean mayRestart, ToLongFunction<DdlStatement> work) {
+        var transaction = context.transaction();
+        int mark = transaction.mark();
+        var failedRebuilds = new HashMap<Integer, String>();
+        while (true) {
+            var path = context.env().catalog();
+            var before =
+                    context.catalog()
+                            .current(transaction, context.transactions())
+                            .withSearchPath(path.searchPath(), path.creationNamespace());
+            var editor =
+                    new CatalogEditor(
+                            context.transactions(), transaction, context.catalog(), before);
+            var ddl = new DdlStatement(context, editor);
+            ddl.failedRebuilds.putAll(failedRebuilds);
+            try {
+                long rows = work.applyAsLong(ddl);
+                transaction.release(mark);
+                transaction.nextCommand();
+                ddl.sendNotices();
+                return rows;
+            } catch (SqlException e) {
+                ddl.sendNotices();
+                throw e;
+            } catch (RebuildFailure e) {
+                transaction.restartAt(mark);
+                failedRebuilds.put(e.index, String.valueOf(e.getMessage()));
+            } catch (CatalogChangedException e) {
+                transaction.restartAt(mark);
+                if (!mayRestart) {
+                    transaction.release(mark);
+                    throw e;
+                }
+                takeSnapshot(transaction);
+            }
+        }
+    }
+
+    /// Restarts the statement, which then marks the index invalid. The new definition is accepted,
+    /// as in PostgreSQL, so that the user can mend the rows and run REINDEX.
+    static final class RebuildFailure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final int index;
+
+        RebuildFailure(int index, SqlException cause) {
+            super(cause.getMessage(), cause);
+            this.index = index;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.util.Set;
+
+/// The names of the system columns, which no column may take and no index may use.
+final class SystemColumnNames {
+
+    private static final Set<String> SYSTEM =
+            Set.of("ctid", "xmin", "cmin", "xmax", "cmax", "tableoid");
+
+    private SystemColumnNames() {}
+
+    static boolean isSystem(String name) {
+        return SYSTEM.contains(name);
+    }
+
+    static void checkNotSystem(String name) {
+        if (SYSTEM.contains(name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_COLUMN,
+                    "column name \"" + name + "\" conflicts with a system column name");
+        }
+    }
+
+    static void checkNoIndex(String name) {
+        if (SYSTEM.contains(name)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "index creation on system columns is not supported");
+        }
+    }
+
+    static void checkNotSystem(String action, String name) {
+        if (SYSTEM.contains(name)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot " + action + " system column \"" + name + "\"");
+        }
+    }
+}
