@@ -3,6 +3,8 @@ package dev.mainstay.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BackupManifest;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
@@ -11,8 +13,6 @@ import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.S3Server;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.BackupManifest;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
 import dev.mainstay.support.Await;
@@ -132,13 +132,13 @@ class ArchivingTest implements RecoveryProgress {
         running.put(node, Node.start(node.config()));
     }
 
-    private Timeline timeline(InProcessNode node) throws Exception {
-        return new Timeline(
+    private ArchiveFolder timeline(InProcessNode node) throws Exception {
+        return new ArchiveFolder(
                 ArchiveFiles.open(url, node.config().archive()),
                 node.sql("select timeline from ha.recovery_window"));
     }
 
-    private void verify(Timeline timeline) throws IOException {
+    private void verify(ArchiveFolder timeline) throws IOException {
         new ArchiveVerification(timeline, folder.resolve("scratch"), this).run();
     }
 
@@ -363,7 +363,7 @@ class ArchivingTest implements RecoveryProgress {
             await(first, "select status = 'ok' from ha.health");
             awaitArchived(first);
 
-            assertThat(Timeline.all(timeline.files())).hasSize(1);
+            assertThat(ArchiveFolder.all(timeline.files())).hasSize(1);
             nodes.forEach(this::stop);
             verify(timeline);
             var restored = restore(RecoveryTarget.NEWEST, s3, key);

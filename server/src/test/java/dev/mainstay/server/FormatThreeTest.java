@@ -8,6 +8,7 @@ import dev.mainstay.client.proto.LeaseGrpc;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
 import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
 import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryPlan;
@@ -15,7 +16,6 @@ import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
@@ -81,7 +81,7 @@ class FormatThreeTest implements RecoveryProgress {
         var archive = folder.resolve("archive");
         OldData.unpack("/formats/3/archive.zip", archive);
         try (var files = ArchiveFiles.open("file://" + archive, node.config().archive())) {
-            var timeline = new Timeline(files, archive.toFile().list()[0]);
+            var timeline = new ArchiveFolder(files, archive.toFile().list()[0]);
             new ArchiveVerification(timeline, folder.resolve("scratch"), this).run();
             var target = RecoveryTarget.ofName("before the mistake");
             restore(ArchiveRestore.checked(RecoveryPlan.of(files, null, target, this), this));

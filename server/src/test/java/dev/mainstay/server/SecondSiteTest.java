@@ -7,8 +7,8 @@ import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.TextCalls;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.backup.BackupFile;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.follow.ArchiveSource;
@@ -238,7 +238,7 @@ class SecondSiteTest {
         awaitRole(List.of(b), "primary");
         awaitRole(List.of(a), "standby");
         try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
-            assertThat(new Timeline(files, timeline).list().windows().getLast().newest().lsn())
+            assertThat(new ArchiveFolder(files, timeline).list().windows().getLast().newest().lsn())
                     .isGreaterThan(lsn);
         }
         var read = "SELECT count(*) FROM pg_logical_slot_get_changes('s', NULL, NULL)";

@@ -1,7 +1,7 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.ddl.CatalogUpdate;
 import dev.mainstay.sql.ddl.DdlContext;
+import dev.mainstay.sql.ddl.dispatch.CatalogUpdate;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;

@@ -2,13 +2,13 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
-import dev.mainstay.sql.ddl.StorageSwap;
+import dev.mainstay.sql.ddl.table.StorageSwap;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.session.Engine;
-import dev.mainstay.sql.table.StorageRows;
+import dev.mainstay.sql.table.StorageTransfer;
 import dev.mainstay.sql.table.StoredTables;
-import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.function.Supplier;
 
@@ -27,8 +27,8 @@ record LoadedStorage(
 
     /// Returns false if the table has rows, or if its storage is new in this transaction anyway.
     static boolean canReplace(Relation table, Transaction transaction) {
-        return !StorageRows.isPrivate(table, transaction)
-                && StorageRows.isEmpty(table, transaction);
+        return !StorageTransfer.isPrivate(table, transaction)
+                && StorageTransfer.isEmpty(table, transaction);
     }
 
     static LoadedStorage of(
@@ -44,7 +44,7 @@ record LoadedStorage(
         if (transaction.tables().lock(original.oid(), TableLockMode.EXCLUSIVE, LockWait.NEVER)) {
             beginStatement.run();
             isInstalled =
-                    StorageRows.isEmpty(original, transaction)
+                    StorageTransfer.isEmpty(original, transaction)
                             && StorageSwap.install(original, table, ddl);
         }
         if (!isInstalled) {
@@ -57,7 +57,7 @@ record LoadedStorage(
     @Override
     public void insertRows() {
         try (var execution = executions.get()) {
-            StorageRows.insertAll(tables, table, original, execution);
+            StorageTransfer.insertAll(tables, table, original, execution);
         }
     }
 

@@ -21,11 +21,11 @@ import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.TableChanges;
-import dev.mainstay.sql.ddl.CatalogRepair;
-import dev.mainstay.sql.ddl.ConcurrentDetach;
-import dev.mainstay.sql.ddl.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.DdlContext;
-import dev.mainstay.sql.ddl.DdlExecutor;
+import dev.mainstay.sql.ddl.dispatch.CatalogRepair;
+import dev.mainstay.sql.ddl.dispatch.ConcurrentIndexes;
+import dev.mainstay.sql.ddl.dispatch.DdlExecutor;
+import dev.mainstay.sql.ddl.table.ConcurrentDetach;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -38,6 +38,9 @@ import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.execute.node.RangeSteps;
 import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.maintenance.AnalyzeTables;
+import dev.mainstay.sql.maintenance.AutoAnalyze;
+import dev.mainstay.sql.maintenance.ReindexAndCluster;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.parse.NormalizedStatement;
@@ -61,10 +64,10 @@ import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.SessionContext;
-import dev.mainstay.sql.session.SessionViews;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.session.StatementDispatcher;
 import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.session.command.StatementDispatcher;
+import dev.mainstay.sql.session.monitor.SessionViews;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.system.LargeObjectRows;
@@ -74,9 +77,9 @@ import dev.mainstay.sql.table.SortedLoad;
 import dev.mainstay.sql.table.StoredRewrite;
 import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -264,7 +267,7 @@ public final class SqlEngine implements Engine {
                                     && update.table().namespace() == BuiltInObjects.PG_CATALOG
                             ? new CatalogUpdateRows(plan, update, execution, ddl(work))
                             : Executor.open(plan, execution);
-            return new StatementRows(rows, execution);
+            return new ExecutionRows(rows, execution);
         } catch (RuntimeException e) {
             execution.close();
             throw e;
@@ -455,7 +458,7 @@ public final class SqlEngine implements Engine {
 
     private Rows rows(Plan.Statement plan, StatementContext work) {
         var execution = execution(new @Nullable Object[0], work);
-        return new StatementRows(Executor.open(plan, execution), execution);
+        return new ExecutionRows(Executor.open(plan, execution), execution);
     }
 
     /// Runs the query inside a DDL statement. The statement restarts if it had to wait for a table.

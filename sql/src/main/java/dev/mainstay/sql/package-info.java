@@ -1,5 +1,12 @@
 /// Wires the stages of the SQL engine together for `sql.session`: parser, analyzer, planner,
-/// executor and DDL. Start at [SqlEngine]; the other classes are its adapters and caches.
+/// executor and DDL. Start at [SqlEngine].
+///
+/// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [SessionPlanContext],
+///   [CursorKeys], [PastTableLookup], [StrictReadExemptions].
+/// - The locks of a statement: [StatementLocks], [PartitionLocks].
+/// - Running: [ExecutionRows], [ExplainRun], [StepMeasurements], [BulkLoad], [LoadedStorage],
+///   [CatalogUpdateRows].
+/// - The SQL text in descriptors: [DescriptorAnalyzer], [DescriptorTexts].
 @NullMarked
 package dev.mainstay.sql;
 

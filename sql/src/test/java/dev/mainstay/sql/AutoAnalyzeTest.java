@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

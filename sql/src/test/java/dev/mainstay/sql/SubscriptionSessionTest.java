@@ -12,7 +12,7 @@ import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.session.SubscriptionSession;
+import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;

@@ -15,9 +15,9 @@ import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.RevokeLease;
 import dev.mainstay.statemachine.command.Command.VoidTxn;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.IngestRows;
 import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
-import dev.mainstay.statemachine.command.SortedRun;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -118,7 +118,7 @@ final class RandomCommands {
     }
 
     private Command ingest(TxnId id, long since) {
-        var rows = new SortedRun.Builder();
+        var rows = new IngestRows.Builder();
         int number = choices.upTo(ROWS);
         for (int left = 1 + choices.upTo(3); left > 0; left--, number += 1 + choices.upTo(2)) {
             rows.add(row(number).bytes(), value());

@@ -1,10 +1,10 @@
 package dev.mainstay.server.archive;
 
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BackupManifest;
+import dev.mainstay.server.archive.folder.BaseBackup;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.BackupManifest;
-import dev.mainstay.server.archive.timeline.BaseBackup;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +46,8 @@ final class ArchivePruner {
     }
 
     /// Deletes some files if that is due, and returns whether more are left.
-    boolean step(Timeline timeline, long term, ArchiveSettings settings, TransferMonitor monitor)
+    boolean step(
+            ArchiveFolder timeline, long term, ArchiveSettings settings, TransferMonitor monitor)
             throws IOException {
         if (obsolete.isEmpty() && due.hasPassed()) {
             long quarter = TimeUnit.NANOSECONDS.convert(settings.retention().dividedBy(4));
@@ -68,7 +69,7 @@ final class ArchivePruner {
         return !obsolete.isEmpty();
     }
 
-    private void findObsolete(Timeline timeline, long horizonMicros) throws IOException {
+    private void findObsolete(ArchiveFolder timeline, long horizonMicros) throws IOException {
         var listing = timeline.list();
         var backups = listing.backups();
         if (backups.isEmpty()) {
@@ -100,7 +101,8 @@ final class ArchivePruner {
         }
     }
 
-    private void findUnusedContents(Timeline timeline, List<BaseBackup> kept) throws IOException {
+    private void findUnusedContents(ArchiveFolder timeline, List<BaseBackup> kept)
+            throws IOException {
         var unused = new HashSet<>(timeline.contents().keySet());
         try {
             for (var backup : kept) {

@@ -2,8 +2,8 @@ package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.archive.ArchiveStatus.Backup;
-import dev.mainstay.server.archive.timeline.BaseBackup;
-import dev.mainstay.server.archive.timeline.Timeline;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BaseBackup;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.support.Backoff;
@@ -37,7 +37,7 @@ final class BackupScheduler {
 
     private final Gateway gateway;
     private final ArchiveState state;
-    private final Timeline timeline;
+    private final ArchiveFolder timeline;
     private final long term;
 
     /// The newest base backup, if it is whole and the log continues from it.
@@ -48,7 +48,7 @@ final class BackupScheduler {
     private int missedChecks;
     private final Backoff backoff = new Backoff(PAUSE, PAUSE.multipliedBy(32));
 
-    BackupScheduler(Gateway gateway, ArchiveState state, Timeline timeline, long term) {
+    BackupScheduler(Gateway gateway, ArchiveState state, ArchiveFolder timeline, long term) {
         this.gateway = gateway;
         this.state = state;
         this.timeline = timeline;

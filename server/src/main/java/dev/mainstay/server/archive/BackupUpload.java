@@ -1,11 +1,11 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BackupManifest;
+import dev.mainstay.server.archive.folder.BackupManifest.StateFile;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.BackupManifest;
-import dev.mainstay.server.archive.timeline.BackupManifest.StateFile;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
@@ -63,7 +63,7 @@ final class BackupUpload {
         return config.directory().resolve("archiving");
     }
 
-    void run(Timeline timeline, long request, TransferMonitor monitor) throws IOException {
+    void run(ArchiveFolder timeline, long request, TransferMonitor monitor) throws IOException {
         state.awaitStrict();
         requireWanted(request);
         pacedNanos = System.nanoTime();
@@ -92,8 +92,8 @@ final class BackupUpload {
         }
     }
 
-    private List<StateFile> upload(Timeline timeline, List<Path> paths, TransferMonitor monitor)
-            throws IOException {
+    private List<StateFile> upload(
+            ArchiveFolder timeline, List<Path> paths, TransferMonitor monitor) throws IOException {
         var archived = new HashSet<>(timeline.contents().keySet());
         var known = new HashMap<FileIdentity, String>();
         var files = new ArrayList<StateFile>();

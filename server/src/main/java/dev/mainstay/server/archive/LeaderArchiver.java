@@ -1,9 +1,9 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.support.Deadline;
@@ -44,7 +44,8 @@ final class LeaderArchiver implements ArchiveTask {
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> flushRequest =
             new AtomicReference<>();
 
-    private record Connection(Timeline timeline, LogShipper shipper, BackupScheduler scheduler) {}
+    private record Connection(
+            ArchiveFolder timeline, LogShipper shipper, BackupScheduler scheduler) {}
 
     LeaderArchiver(Gateway gateway, ReplicatedLog log, ArchiveState state, ArchiveAccess access) {
         this.gateway = gateway;
@@ -85,7 +86,12 @@ final class LeaderArchiver implements ArchiveTask {
         if (status.isOpen() && log.leadingTerm() != 0 && !gateway.isDiverged()) {
             disconnect();
             try (var files = ArchiveFiles.open(status.url(), access)) {
-                new LogShipper(gateway, log, state, new Timeline(files, status.timeline()), term)
+                new LogShipper(
+                                gateway,
+                                log,
+                                state,
+                                new ArchiveFolder(files, status.timeline()),
+                                term)
                         .shipRest(monitor);
             }
         }
@@ -186,9 +192,9 @@ final class LeaderArchiver implements ArchiveTask {
 
     /// Returns the cluster's timeline. Begins another only if the URL is new, or if no member can
     /// use the old one because the archive was emptied or the key was changed.
-    private Timeline openTimeline(ArchiveFiles files) throws IOException {
+    private ArchiveFolder openTimeline(ArchiveFiles files) throws IOException {
         var status = state.status();
-        var timeline = new Timeline(files, status.timeline());
+        var timeline = new ArchiveFolder(files, status.timeline());
         var obstacle =
                 status.timeline().isEmpty()
                         ? "there is none yet"
@@ -201,7 +207,7 @@ final class LeaderArchiver implements ArchiveTask {
                 throw new IOException(obstacle);
             }
             state.proveLeadership(term);
-            timeline = Timeline.create(files, gateway.clusterId(), access.isTrial());
+            timeline = ArchiveFolder.create(files, gateway.clusterId(), access.isTrial());
             LOG.info("begins the timeline {}: {}", files.url(timeline.name()), obstacle);
         }
         var name = timeline.name();

@@ -3,12 +3,12 @@ package dev.mainstay.server.archive;
 import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.FolderListing.Gap;
+import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
+import dev.mainstay.server.archive.folder.RestorePoint;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.RestorePoint;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
-import dev.mainstay.server.archive.timeline.TimelineListing.Gap;
-import dev.mainstay.server.archive.timeline.TimelineListing.IdleMark;
 import dev.mainstay.server.gateway.Gateway;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +34,7 @@ final class LogShipper {
     private final Gateway gateway;
     private final ReplicatedLog log;
     private final ArchiveState state;
-    private final Timeline timeline;
+    private final ArchiveFolder timeline;
     private final long term;
 
     private long archivedIndex;
@@ -47,7 +47,12 @@ final class LogShipper {
     /// Whether the segment being written has more than the archiver's own entries.
     private boolean hasChanges;
 
-    LogShipper(Gateway gateway, ReplicatedLog log, ArchiveState state, Timeline timeline, long term)
+    LogShipper(
+            Gateway gateway,
+            ReplicatedLog log,
+            ArchiveState state,
+            ArchiveFolder timeline,
+            long term)
             throws IOException {
         this.gateway = gateway;
         this.log = log;

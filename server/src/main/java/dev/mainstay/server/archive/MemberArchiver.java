@@ -2,11 +2,11 @@ package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
@@ -57,7 +57,7 @@ final class MemberArchiver implements ArchiveTask {
     /// it can use the timeline.
     ///
     /// @param mustExist whether a missing directory is a failure, because it may be unmounted
-    static @Nullable String obstacle(Timeline timeline, boolean mustExist) throws IOException {
+    static @Nullable String obstacle(ArchiveFolder timeline, boolean mustExist) throws IOException {
         try {
             timeline.checkAccess();
             return null;
@@ -126,7 +126,7 @@ final class MemberArchiver implements ArchiveTask {
 
     private void work(ArchiveStatus status, TransferMonitor monitor) {
         try (var files = ArchiveFiles.open(status.url(), access)) {
-            var timeline = new Timeline(files, status.timeline());
+            var timeline = new ArchiveFolder(files, status.timeline());
             var obstacle = obstacle(timeline, true);
             if (obstacle != null) {
                 reportAccess(status, obstacle, true);
@@ -159,7 +159,7 @@ final class MemberArchiver implements ArchiveTask {
 
     /// Archives the entries after a gap's start, if this member has them. The leader may lack them
     /// because it has fetched a checkpoint shortly before it was elected.
-    private void fillGap(Timeline timeline, long after, TransferMonitor monitor)
+    private void fillGap(ArchiveFolder timeline, long after, TransferMonitor monitor)
             throws IOException {
         if (timeline.segmentsAfter(after).stream()
                 .anyMatch(segment -> segment.first() <= after + 1)) {
@@ -180,7 +180,7 @@ final class MemberArchiver implements ArchiveTask {
         }
     }
 
-    private void takeBackup(Timeline timeline, long request, TransferMonitor monitor)
+    private void takeBackup(ArchiveFolder timeline, long request, TransferMonitor monitor)
             throws IOException {
         var problem = "";
         try {

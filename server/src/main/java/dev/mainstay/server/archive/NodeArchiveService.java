@@ -1,7 +1,7 @@
 package dev.mainstay.server.archive;
 
+import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.error.Interrupts;
@@ -124,7 +124,7 @@ final class NodeArchiveService implements ArchiveService {
 
     private List<Window> list(ArchiveStatus status) throws IOException {
         try (var files = ArchiveFiles.open(status.url(), access)) {
-            var timeline = new Timeline(files, status.timeline());
+            var timeline = new ArchiveFolder(files, status.timeline());
             timeline.checkAccess();
             return timeline.listWhole().windows().reversed().stream()
                     .map(window ->

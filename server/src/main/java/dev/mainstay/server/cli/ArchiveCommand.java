@@ -1,8 +1,8 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.archive.folder.FolderChoice;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
-import dev.mainstay.server.archive.timeline.TimelineChoice;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.ProgressBar;
 import dev.mainstay.server.cli.terminal.Terminal;
@@ -35,9 +35,9 @@ final class ArchiveCommand {
             throws CommandFailure, BadConfig, IOException {
         try (var files = archive.open(config)) {
             var timelines =
-                    TimelineChoice.candidates(
+                    FolderChoice.candidates(
                             files, Objects.requireNonNullElse(archive.timeline, ""));
-            TimelineChoice.describe(timelines)
+            FolderChoice.describe(timelines)
                     .lines()
                     .skip(1)
                     .forEach(line -> Terminal.print(line.strip()));
@@ -63,7 +63,7 @@ final class ArchiveCommand {
                     @Nullable Path scratch)
             throws CommandFailure, BadConfig, IOException {
         try (var files = archive.open(config)) {
-            var timelines = TimelineChoice.candidates(files, archive.timeline);
+            var timelines = FolderChoice.candidates(files, archive.timeline);
             var folder =
                     scratch == null
                             ? Files.createTempDirectory("mainstay-verify")

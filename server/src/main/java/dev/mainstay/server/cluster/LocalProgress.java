@@ -2,7 +2,7 @@ package dev.mainstay.server.cluster;
 
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.service.Cluster.Rate;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Position;

@@ -1,6 +1,6 @@
 package dev.mainstay.server.follow;
 
-import dev.mainstay.server.archive.timeline.ArchiveReader;
+import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.config.ArchiveAccess;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

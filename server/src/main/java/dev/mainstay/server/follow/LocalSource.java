@@ -13,7 +13,7 @@ import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.WriteFence;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.group.Timelines;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.support.Deadline;

@@ -28,11 +28,11 @@ import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.Cluster;
-import dev.mainstay.sql.session.JobView;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.session.monitor.JobView;
 import dev.mainstay.sql.spill.TempFile;
-import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.Recency;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -280,7 +280,7 @@ public final class SqlServer implements AutoCloseable {
         port.closeUntrusted();
     }
 
-    /// See [dev.mainstay.sql.txn.LeaderLocks#prepareSwitchover].
+    /// See [dev.mainstay.sql.txn.owner.LeaderLocks#prepareSwitchover].
     public Runnable holdBack() {
         var release = transactions.locks().prepareSwitchover(HOLD_BACK);
         try {

@@ -11,8 +11,6 @@ import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.subscription.SubscriptionLauncher;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.transport.Halt;
-import dev.mainstay.sql.AutoAnalyze;
-import dev.mainstay.sql.IndexUpgrade;
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogStore;
@@ -20,13 +18,15 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.maintenance.AutoAnalyze;
+import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.OpenSnapshots;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.spill.TempFile;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,7 +176,7 @@ final class SqlUpkeep implements AutoCloseable {
 
     /// Repairs the catalog once, as soon as no member runs an old build that can damage it.
     private void repairCatalog() {
-        if (!isCatalogChecked && formats.allows(Feature.FENCED_LOCKS)) {
+        if (!isCatalogChecked && formats.allows(Feature.LOCK_TERMS)) {
             SqlEngine.repair(transactions, new CatalogStore()).forEach(LOG::warn);
             isCatalogChecked = true;
         }

@@ -2,7 +2,7 @@ package dev.mainstay.server.subscription;
 
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.SubscriptionSession;
+import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.statemachine.tuning.Thresholds;

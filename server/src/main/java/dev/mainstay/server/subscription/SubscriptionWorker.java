@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.session.SubscriptionSession;
+import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import dev.mainstay.sql.subscription.SubscriptionStore.Errors;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Publishers;
-import dev.mainstay.sql.session.SubscriptionSession;
+import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;

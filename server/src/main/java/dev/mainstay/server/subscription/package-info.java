@@ -1,5 +1,5 @@
 /// The workers of subscriptions, which run on the leader and read from a publisher through pgjdbc.
-/// `sql.session.SubscriptionSession` writes what they read.
+/// `sql.session.subscription.SubscriptionSession` writes what they read.
 ///
 /// - `SubscriptionLauncher`: starts and stops a worker for each enabled subscription.
 /// - `SubscriptionWorker`: connects, copies tables, applies changes, and retries after errors.

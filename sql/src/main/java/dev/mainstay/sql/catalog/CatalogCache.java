@@ -1,6 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -72,7 +72,7 @@ final class CatalogCache {
         return loaded.snapshot;
     }
 
-    private Loaded load(Transaction transaction, @Nullable StoredRow epoch, Loaded base) {
+    private Loaded load(Transaction transaction, @Nullable StoredValue epoch, Loaded base) {
         var keys = listedSince(transaction, epoch, base.epoch);
         // CREATE and DROP DATABASE list only the database, and none of its objects.
         if (keys == null || keys.contains(PgDatabase.key(database))) {
@@ -97,7 +97,7 @@ final class CatalogCache {
     /// Returns the stored keys that were written after the epoch `since`, as the versions of the
     /// epoch key list them; null if a list is missing.
     private static @Nullable Set<Key> listedSince(
-            Transaction transaction, @Nullable StoredRow newest, long since) {
+            Transaction transaction, @Nullable StoredValue newest, long since) {
         var keys = new HashSet<Key>();
         var epoch = since == 0 ? null : newest;
         for (int i = 0;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -83,12 +83,12 @@ final class CatalogChange {
         return new ByteSink(Long.BYTES + listed.length).int64(number).raw(listed).toByteArray();
     }
 
-    static long number(StoredRow epoch) {
+    static long number(StoredValue epoch) {
         return ByteBuffer.wrap(epoch.value()).getLong(epoch.offset());
     }
 
     /// Adds the keys that a value of the epoch key lists. Returns false if it has no list.
-    static boolean addKeys(StoredRow epoch, Set<Key> keys) {
+    static boolean addKeys(StoredValue epoch, Set<Key> keys) {
         var value = epoch.value();
         int first = epoch.offset() + Long.BYTES;
         for (int at = first; at < value.length; at += 1 + value[at]) {

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
 import java.util.Set;
@@ -77,7 +77,7 @@ public final class CatalogStore {
     }
 
     /// Returns the object of a key that has this row, or null if there is none.
-    static @Nullable CatalogObject decode(Key key, @Nullable StoredRow row) {
+    static @Nullable CatalogObject decode(Key key, @Nullable StoredValue row) {
         return row == null
                 ? BuiltInObjects.all().get(key)
                 : CatalogCodec.decode(key.bytes(), row.value(), row.offset());

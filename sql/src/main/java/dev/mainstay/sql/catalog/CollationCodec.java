@@ -1,7 +1,7 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.statemachine.Feature;
 
 /// Encodes and decodes collations, and the collators of index keys. Part of the disk format.
 final class CollationCodec {

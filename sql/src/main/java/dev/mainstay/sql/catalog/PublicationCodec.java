@@ -1,7 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Publication.Action;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

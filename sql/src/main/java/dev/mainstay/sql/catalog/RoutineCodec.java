@@ -5,7 +5,7 @@ import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
 
 /// Encodes and decodes a [Routine]. Part of the disk format: new fields come last.

@@ -3,10 +3,10 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.NewerIndexes;
 import dev.mainstay.sql.txn.PastState;
-import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -234,7 +234,7 @@ public final class SessionCatalog {
     }
 
     /// Returns the own change that wrote a version of the epoch key, or null.
-    private @Nullable CatalogChange change(@Nullable StoredRow epoch) {
+    private @Nullable CatalogChange change(@Nullable StoredValue epoch) {
         return epoch == null || epoch.revision() != 0
                 ? null
                 : changes.get(CatalogChange.number(epoch));

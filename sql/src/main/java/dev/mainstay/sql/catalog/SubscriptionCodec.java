@@ -1,6 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 
 /// The stored form of a [Subscription]; see [CatalogCodec].
 final class SubscriptionCodec {

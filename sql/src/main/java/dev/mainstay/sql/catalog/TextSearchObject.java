@@ -1,8 +1,8 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;

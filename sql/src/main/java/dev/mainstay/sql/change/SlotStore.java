@@ -3,14 +3,14 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots.Definition;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
@@ -232,7 +232,7 @@ public final class SlotStore {
             transaction.beginStatement(false);
             transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.beginStatement(true);
-            if (!transactions.store().allows(Feature.FENCED_LOCKS)) {
+            if (!transactions.store().allows(Feature.LOCK_TERMS)) {
                 transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
             }
             answer = work.apply(transaction, transaction.snapshots().view());

@@ -16,7 +16,7 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.row.EtcdRows;
-import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,29 +6,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of a column, for the statement that creates or changes it.
-final class ColumnDraft {
+public final class ColumnDraft {
 
-    final int number;
-    String name;
-    int type;
-    int typmod = -1;
-    boolean isNotNull;
-    @Nullable String defaultText;
-    IdentityKind identity = IdentityKind.NONE;
-    boolean isGenerated;
-    boolean isDropped;
-    @Nullable String missing;
-    int collation;
-    int dimensions;
-    Map<String, String> settings = Map.of();
+    public final int number;
+    public String name;
+    public int type;
+    public int typmod = -1;
+    public boolean isNotNull;
+    public @Nullable String defaultText;
+    public IdentityKind identity = IdentityKind.NONE;
+    public boolean isGenerated;
+    public boolean isDropped;
+    public @Nullable String missing;
+    public int collation;
+    public int dimensions;
+    public Map<String, String> settings = Map.of();
 
-    ColumnDraft(int number, String name, int type) {
+    public ColumnDraft(int number, String name, int type) {
         this.number = number;
         this.name = name;
         this.type = type;
     }
 
-    ColumnDraft(Column column) {
+    public ColumnDraft(Column column) {
         number = column.number();
         name = column.name();
         type = column.type();
@@ -44,7 +44,7 @@ final class ColumnDraft {
         settings = column.settings();
     }
 
-    Column build() {
+    public Column build() {
         return new Column(
                 number,
                 name,
@@ -61,22 +61,22 @@ final class ColumnDraft {
                 settings);
     }
 
-    ColumnDraft withName(String other) {
+    public ColumnDraft withName(String other) {
         name = other;
         return this;
     }
 
-    ColumnDraft withNotNull(boolean is) {
+    public ColumnDraft withNotNull(boolean is) {
         isNotNull = is;
         return this;
     }
 
-    ColumnDraft withDefault(@Nullable String text) {
+    public ColumnDraft withDefault(@Nullable String text) {
         defaultText = text;
         return this;
     }
 
-    ColumnDraft withIdentity(IdentityKind kind) {
+    public ColumnDraft withIdentity(IdentityKind kind) {
         identity = kind;
         return this;
     }

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /// Checks that a column's type can be stored: it is no pseudo-type, does not contain itself, and
 /// does not nest too deeply. Also resolves the collation of a type.
-final class ColumnTypes {
+public final class ColumnTypes {
 
     private final DdlStatement ddl;
 
@@ -26,12 +26,12 @@ final class ColumnTypes {
     /// Only the column itself is refused for a pseudo-type, which some system tables have.
     private int enclosingRows;
 
-    ColumnTypes(DdlStatement ddl, int rowType) {
+    public ColumnTypes(DdlStatement ddl, int rowType) {
         this.ddl = ddl;
         this.rowType = rowType;
     }
 
-    void check(String column, int oid) {
+    public void check(String column, int oid) {
         int depth = depth(column, oid);
         if (depth == 0) {
             return;
@@ -93,7 +93,7 @@ final class ColumnTypes {
     }
 
     /// Resolves the COLLATE clause of a column, domain or index key of this type.
-    static int collation(DdlStatement ddl, int type, List<String> name, int location) {
+    public static int collation(DdlStatement ddl, int type, List<String> name, int location) {
         int found = findCollation(ddl, name, location);
         if (TypeStorage.of(type, ddl.view()).collation() == 0) {
             throw new SqlException(
@@ -106,7 +106,7 @@ final class ColumnTypes {
     }
 
     /// Returns the oid of a collation. Throws 42704, or 42501 if the user may not use its schema.
-    static int findCollation(DdlStatement ddl, List<String> name, int location) {
+    public static int findCollation(DdlStatement ddl, List<String> name, int location) {
         var schema = QualifiedName.of(name, ddl.view()).schema();
         var namespace = schema == null ? null : ddl.view().namespace(schema);
         if (namespace != null) {

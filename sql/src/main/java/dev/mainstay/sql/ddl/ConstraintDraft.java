@@ -8,27 +8,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of a constraint, for the statement that creates or changes it.
-final class ConstraintDraft {
+public final class ConstraintDraft {
 
-    final int oid;
+    public final int oid;
     String name;
     final ConstraintKind kind;
-    List<Integer> columns = List.of();
-    int index;
-    @Nullable String expression;
-    @Nullable ForeignKey foreign;
-    boolean isDeferrable;
-    boolean isDeferred;
-    boolean isValidated = true;
-    boolean isNoInherit = true;
+    public List<Integer> columns = List.of();
+    public int index;
+    public @Nullable String expression;
+    public @Nullable ForeignKey foreign;
+    public boolean isDeferrable;
+    public boolean isDeferred;
+    public boolean isValidated = true;
+    public boolean isNoInherit = true;
 
-    ConstraintDraft(int oid, String name, ConstraintKind kind) {
+    public ConstraintDraft(int oid, String name, ConstraintKind kind) {
         this.oid = oid;
         this.name = name;
         this.kind = kind;
     }
 
-    ConstraintDraft(Constraint constraint) {
+    public ConstraintDraft(Constraint constraint) {
         oid = constraint.oid();
         name = constraint.name();
         kind = constraint.kind();
@@ -42,14 +42,14 @@ final class ConstraintDraft {
         isNoInherit = constraint.isNoInherit();
     }
 
-    ConstraintDraft with(Attributes attributes) {
+    public ConstraintDraft with(Attributes attributes) {
         isDeferrable = attributes.deferrable();
         isDeferred = attributes.initdeferred();
         isValidated = !attributes.skipValidation();
         return this;
     }
 
-    Constraint build() {
+    public Constraint build() {
         return new Constraint(
                 oid,
                 name,
@@ -64,13 +64,13 @@ final class ConstraintDraft {
                 isNoInherit);
     }
 
-    static Constraint named(Constraint constraint, String name) {
+    public static Constraint named(Constraint constraint, String name) {
         var draft = new ConstraintDraft(constraint);
         draft.name = name;
         return draft.build();
     }
 
-    static Constraint withExpression(Constraint constraint, String expression) {
+    public static Constraint withExpression(Constraint constraint, String expression) {
         var draft = new ConstraintDraft(constraint);
         draft.expression = expression;
         return draft.build();

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// Checks that the current role may create or change an object, and throws 42501 if not.
-final class DdlPermissions {
+public final class DdlPermissions {
 
     private final DdlStatement ddl;
     private final Role user;
@@ -39,16 +39,16 @@ final class DdlPermissions {
         return role;
     }
 
-    boolean isSuperuser() {
+    public boolean isSuperuser() {
         return user.isSuperuser();
     }
 
     /// Returns whether the current role has all privileges of `role`.
-    boolean hasPrivilegesOf(int role) {
+    public boolean hasPrivilegesOf(int role) {
         return user.isSuperuser() || user.oid() == role || privileges(user).hasPrivilegesOf(role);
     }
 
-    RolePrivileges privileges() {
+    public RolePrivileges privileges() {
         return privileges(user);
     }
 
@@ -56,16 +56,16 @@ final class DdlPermissions {
         return new RolePrivileges(ddl.view(), role);
     }
 
-    static SqlException denied(String message) {
+    public static SqlException denied(String message) {
         return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
     }
 
-    void checkOwner(DdlStatement.Resolved found) {
+    public void checkOwner(DdlStatement.Resolved found) {
         checkOwner(found, kind(found.kind()));
     }
 
     /// @param kind the kind of object, for the error message
-    void checkOwner(DdlStatement.Resolved found, String kind) {
+    public void checkOwner(DdlStatement.Resolved found, String kind) {
         if (!hasPrivilegesOf(found.relation().owner())) {
             throw denied("must be owner of " + kind + " " + found.name());
         }
@@ -81,24 +81,24 @@ final class DdlPermissions {
         };
     }
 
-    void checkOwner(UserType type) {
+    public void checkOwner(UserType type) {
         checkTypeOwner(type.oid(), type.owner());
     }
 
-    void checkTypeOwner(int type, int owner) {
+    public void checkTypeOwner(int type, int owner) {
         if (!hasPrivilegesOf(owner)) {
             var node = new ObjectAddress(BuiltInObjects.CLASS_TYPE, type, 0);
             throw denied("must be owner of " + new ObjectDescriptions(ddl.view()).of(node));
         }
     }
 
-    void checkOwner(Namespace namespace) {
+    public void checkOwner(Namespace namespace) {
         if (!hasPrivilegesOf(namespace.owner())) {
             throw denied("must be owner of schema " + namespace.name());
         }
     }
 
-    void checkOwner(Routine routine) {
+    public void checkOwner(Routine routine) {
         if (!hasPrivilegesOf(routine.owner())) {
             var kind = routine.kind().name().toLowerCase(Locale.ROOT) + " ";
             throw denied("must be owner of " + kind + routine.name());
@@ -107,7 +107,7 @@ final class DdlPermissions {
 
     /// Checks that the user may call a function, which an aggregate, operator or cast is about to
     /// do for others.
-    void checkExecute(int function) {
+    public void checkExecute(int function) {
         var catalog = ddl.view();
         var routine = catalog.routine(function);
         if (routine != null) {
@@ -115,32 +115,32 @@ final class DdlPermissions {
         }
     }
 
-    void checkOwner(Extension extension) {
+    public void checkOwner(Extension extension) {
         if (!hasPrivilegesOf(extension.owner())) {
             throw denied("must be owner of extension " + extension.name());
         }
     }
 
     /// Checks the attribute CREATEDB, which the action needs.
-    void checkCreatesDatabases(String action) {
+    public void checkCreatesDatabases(String action) {
         if (!user.isSuperuser() && !user.createsDatabases()) {
             throw denied("permission denied to " + action);
         }
     }
 
-    void checkOwner(PgDatabase database) {
+    public void checkOwner(PgDatabase database) {
         if (!hasPrivilegesOf(database.owner())) {
             throw denied("must be owner of database " + database.name());
         }
     }
 
     /// Returns whether the current role owns the schema, and so may drop anything in it.
-    boolean ownsSchema(int namespace) {
+    public boolean ownsSchema(int namespace) {
         var known = ddl.view().namespace(namespace);
         return known != null && hasPrivilegesOf(known.owner());
     }
 
-    void checkCreate(int namespace) {
+    public void checkCreate(int namespace) {
         checkCreate(user, namespace);
     }
 
@@ -172,7 +172,7 @@ final class DdlPermissions {
     }
 
     /// Checks USAGE on a type, which columns, domains and functions of that type need.
-    void checkUsage(int oid) {
+    public void checkUsage(int oid) {
         var known = ddl.view().type(oid);
         var type = ddl.view().userType(known != null && known.isArray() ? known.element() : oid);
         if (type != null
@@ -182,7 +182,7 @@ final class DdlPermissions {
     }
 
     /// @param isTrusted whether roles other than superusers may install it
-    void checkCreateExtension(String name, boolean isTrusted) {
+    public void checkCreateExtension(String name, boolean isTrusted) {
         if (!isTrusted && !user.isSuperuser()) {
             throw denied("permission denied to create extension \"" + name + "\"")
                     .withHint("Must be superuser to create this extension.");
@@ -195,11 +195,11 @@ final class DdlPermissions {
         }
     }
 
-    void checkCreateInDatabase() {
+    public void checkCreateInDatabase() {
         checkCreateInDatabase(user.oid());
     }
 
-    void checkCreateInDatabase(int role) {
+    public void checkCreateInDatabase(int role) {
         if (!createsInDatabase(role(ddl, role))) {
             throw denied("permission denied for database " + ddl.view().currentDatabase().name());
         }
@@ -213,33 +213,33 @@ final class DdlPermissions {
                         false);
     }
 
-    void checkMember(int role) {
+    public void checkMember(int role) {
         if (!privileges(user).canSetRole(role)) {
             throw denied("must be member of role \"" + role(ddl, role).name() + "\"");
         }
     }
 
     /// Checks a change of owner: the new owner must be allowed to create objects in the schema.
-    void checkNewOwner(int owner, int namespace) {
+    public void checkNewOwner(int owner, int namespace) {
         if (!user.isSuperuser()) {
             checkMember(owner);
             checkCreate(role(ddl, owner), namespace);
         }
     }
 
-    void checkNewSchemaOwner(int owner) {
+    public void checkNewSchemaOwner(int owner) {
         if (!user.isSuperuser()) {
             checkMember(owner);
             checkCreateInDatabase();
         }
     }
 
-    void checkRead(Relation relation) {
+    public void checkRead(Relation relation) {
         AccessControl.checkAny(ddl.view(), user.oid(), relation, "r");
     }
 
     /// Checks the REFERENCES privilege on these columns.
-    void checkReferences(Relation table, List<Relation.Column> columns) {
+    public void checkReferences(Relation table, List<Relation.Column> columns) {
         var rights = privileges(user);
         if (columns.stream()
                 .anyMatch(column ->
@@ -252,11 +252,11 @@ final class DdlPermissions {
     }
 
     /// Checks that the current role may run the query that fills a new table.
-    void check(Query query) {
+    public void check(Query query) {
         check(query, user.oid());
     }
 
-    void check(Query query, int role) {
+    public void check(Query query, int role) {
         var accesses = AccessControl.accesses(query, ddl.view());
         AccessControl.check(ddl.view(), role, accesses);
     }

@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.function.ToLongFunction;
 
 /// Gives work on the catalog its [DdlStatement], and restarts the work when it has to.
-final class DdlRunner {
+public final class DdlRunner {
 
     private DdlRunner() {}
 
     /// Runs work on the catalog, and restarts it if concurrent DDL got in between.
-    static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
+    public static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
         return run(context, false, work);
     }
 
@@ -22,7 +22,8 @@ final class DdlRunner {
     /// of date, the work runs under a snapshot of its own.
     ///
     /// @param runsQuery whether the work stores a query's rows, which must be those of the snapshot
-    static long run(DdlContext context, boolean runsQuery, ToLongFunction<DdlStatement> work) {
+    public static long run(
+            DdlContext context, boolean runsQuery, ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         try {
             return attempt(context, transaction.tables().isSnapshotReplaceable(), work);
@@ -93,12 +94,12 @@ final class DdlRunner {
 
     /// Restarts the statement, which then marks the index invalid. The new definition is accepted,
     /// as in PostgreSQL, so that the user can mend the rows and run REINDEX.
-    static final class RebuildFailure extends RuntimeException {
+    public static final class RebuildFailure extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         final int index;
 
-        RebuildFailure(int index, SqlException cause) {
+        public RebuildFailure(int index, SqlException cause) {
             super(cause.getMessage(), cause);
             this.index = index;
         }

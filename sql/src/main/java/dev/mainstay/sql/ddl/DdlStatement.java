@@ -20,7 +20,7 @@ import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.table.TableRewrite;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 
 /// One running DDL statement: the catalog with its changes so far, and the name look-ups, locks and
 /// notices that all kinds of statements use.
-final class DdlStatement {
+public final class DdlStatement {
 
     /// The one command that open cursors and deferred checks do not block.
-    static final String DROP_INDEX = "DROP INDEX";
+    public static final String DROP_INDEX = "DROP INDEX";
 
-    final DdlContext context;
-    final CatalogEditor editor;
-    final ObjectLocks locks;
+    public final DdlContext context;
+    public final CatalogEditor editor;
+    public final ObjectLocks locks;
 
     /// The error of each index, by oid, that an earlier attempt of the statement could not rebuild.
-    final Map<Integer, String> failedRebuilds = new HashMap<>();
+    public final Map<Integer, String> failedRebuilds = new HashMap<>();
 
     private final List<Notice> notices = new ArrayList<>(0);
 
@@ -52,27 +52,27 @@ final class DdlStatement {
         locks = new ObjectLocks(context.transaction(), editor);
     }
 
-    CatalogSnapshot view() {
+    public CatalogSnapshot view() {
         return editor.view();
     }
 
     /// Returns a relation that exists, with the statement's changes so far.
-    Relation current(int oid) {
+    public Relation current(int oid) {
         return Objects.requireNonNull(view().relation(oid));
     }
 
     /// Locks a table and stores it under a new version, for a change that other descriptors hold.
-    void renew(int table, int mode) {
+    public void renew(int table, int mode) {
         lock(current(table), mode);
         put(new RelationDraft(current(table)).build());
     }
 
-    void drop(CatalogObject object) {
+    public void drop(CatalogObject object) {
         locks.beforeDrop(object);
         editor.drop(object);
     }
 
-    void put(CatalogObject object) {
+    public void put(CatalogObject object) {
         locks.beforePut(object);
         if (object instanceof Relation relation) {
             if (relation.isPartitioned()) {
@@ -87,7 +87,7 @@ final class DdlStatement {
 
     /// Declares the relation's new storage numbers to the transaction, before anything is written
     /// under them.
-    void beginStorage(Relation relation) {
+    public void beginStorage(Relation relation) {
         var known =
                 editor.current(relation) instanceof Relation before
                         ? storages(before)
@@ -109,26 +109,26 @@ final class DdlStatement {
         return storages;
     }
 
-    int newOid() {
+    public int newOid() {
         return editor.newOid();
     }
 
     /// Gives up a storage of a relation. Only a temporary relation keeps no history.
-    void discard(Relation relation, int storage) {
+    public void discard(Relation relation, int storage) {
         if (storage != 0) {
             rewrite().discard(rewriteContext(), storage, relation.session() == 0);
         }
     }
 
-    TableRewrite rewrite() {
+    public TableRewrite rewrite() {
         return context.rewrite();
     }
 
-    TableRewrite.Context rewriteContext() {
+    public TableRewrite.Context rewriteContext() {
         return new TableRewrite.Context(context.transaction(), view(), context.env());
     }
 
-    AnalyzerContext analyzer() {
+    public AnalyzerContext analyzer() {
         return new AnalyzerContext(view(), context.env().formats()).withSchemas(this::checkUsable);
     }
 
@@ -138,24 +138,24 @@ final class DdlStatement {
         }
     }
 
-    boolean allows(Feature feature) {
+    public boolean allows(Feature feature) {
         return context.transactions().store().allows(feature);
     }
 
-    Backend backend() {
+    public Backend backend() {
         return context.env().session().backend();
     }
 
-    void notice(SqlState state, String message) {
+    public void notice(SqlState state, String message) {
         queueNotice(new Notice(Notice.Severity.NOTICE, new SqlException(state, message)));
     }
 
-    List<String> memberNames() {
+    public List<String> memberNames() {
         return context.env().engine().cluster().nodes().stream().map(Cluster.Node::name).toList();
     }
 
     /// Queues a notice until the statement ends, because the statement may restart.
-    void queueNotice(Notice notice) {
+    public void queueNotice(Notice notice) {
         notices.add(notice);
     }
 
@@ -164,20 +164,20 @@ final class DdlStatement {
         notices.clear();
     }
 
-    void notice(String message) {
+    public void notice(String message) {
         notice(SqlState.SUCCESSFUL_COMPLETION, message);
     }
 
-    void warn(SqlState state, String message) {
+    public void warn(SqlState state, String message) {
         queueNotice(Notice.warning(state, message));
     }
 
-    DdlPermissions permissions() {
+    public DdlPermissions permissions() {
         return new DdlPermissions(this);
     }
 
     /// Returns the current role, which owns new objects.
-    int owner() {
+    public int owner() {
         int role = backend().currentRole();
         if (view().role(role) == null) {
             throw AccessControl.droppedRole(role);
@@ -185,7 +185,7 @@ final class DdlStatement {
         return role;
     }
 
-    int role(String name) {
+    public int role(String name) {
         var role = view().role(name);
         if (role == null) {
             throw DdlErrors.noRole(name);
@@ -193,7 +193,7 @@ final class DdlStatement {
         return role.oid();
     }
 
-    int role(RoleSpec spec) {
+    public int role(RoleSpec spec) {
 
         return switch (spec.roletype()) {
             case NAMED -> role(spec.text());
@@ -204,7 +204,7 @@ final class DdlStatement {
     }
 
     /// Returns the oid of a schema, or throws 3F000.
-    int namespace(String name) {
+    public int namespace(String name) {
         if (name.equals("pg_temp")) {
             return temporaryNamespace();
         }
@@ -220,7 +220,7 @@ final class DdlStatement {
     }
 
     /// Returns the schemas in which a routine is searched.
-    List<Integer> routinePath(@Nullable String schema) {
+    public List<Integer> routinePath(@Nullable String schema) {
         if (schema == null) {
             return view().searchPath().stream().filter(each -> session(each) == 0).toList();
         }
@@ -230,7 +230,7 @@ final class DdlStatement {
     }
 
     /// Returns the schema for a new relation.
-    int creationNamespace(RangeVar name) {
+    public int creationNamespace(RangeVar name) {
         var schema = QualifiedName.of(name, view()).schema();
         if (name.relpersistence() == Persistence.TEMPORARY) {
             if (schema != null && !schema.startsWith("pg_temp")) {
@@ -249,7 +249,7 @@ final class DdlStatement {
         }
     }
 
-    int creationNamespace(@Nullable String schema) {
+    public int creationNamespace(@Nullable String schema) {
         int namespace = schema == null ? view().creationNamespace() : namespace(schema);
         if (namespace == 0) {
             throw new SqlException(
@@ -260,12 +260,12 @@ final class DdlStatement {
     }
 
     /// Returns the schema for a new object with this qualified name.
-    int creationNamespace(List<String> name) {
+    public int creationNamespace(List<String> name) {
         return creationNamespace(QualifiedName.of(name, view()).schema());
     }
 
     /// Refuses to create an object in `pg_catalog` or `ha`.
-    void checkCreatable(int namespace, String name) {
+    public void checkCreatable(int namespace, String name) {
         if (namespace == BuiltInObjects.PG_CATALOG || namespace == BuiltInObjects.HA) {
             var schema = namespace == BuiltInObjects.HA ? "ha" : "pg_catalog";
             throw new SqlException(
@@ -277,36 +277,36 @@ final class DdlStatement {
 
     /// Returns `Relation.session` for the relations of a schema: its oid if it is this session's
     /// temporary schema, else 0.
-    long session(int namespace) {
+    public long session(int namespace) {
         return namespace == context.catalog().temporaryNamespace() ? namespace : 0;
     }
 
     /// Returns the key version for a new index: the newest that every member can read.
-    int keyVersion() {
+    public int keyVersion() {
         return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
 
     /// The result of a name look-up: a relation, or an index with its table.
-    record Resolved(Relation relation, Relation.@Nullable Index index) {
+    public record Resolved(Relation relation, Relation.@Nullable Index index) {
 
-        String name() {
+        public String name() {
             return index == null ? relation.name() : index.name();
         }
 
-        RelationKind kind() {
+        public RelationKind kind() {
             return index == null ? relation.kind() : RelationKind.INDEX;
         }
     }
 
-    @Nullable Resolved find(RangeVar name) {
+    public @Nullable Resolved find(RangeVar name) {
         return find(QualifiedName.of(name, view()));
     }
 
-    @Nullable Resolved find(QualifiedName name) {
+    public @Nullable Resolved find(QualifiedName name) {
         return find(name.schema(), name.name());
     }
 
-    @Nullable Resolved find(@Nullable String schema, String name) {
+    public @Nullable Resolved find(@Nullable String schema, String name) {
         if (schema != null) {
             var namespace = view().namespace(schema);
             if (namespace == null) {
@@ -341,7 +341,7 @@ final class DdlStatement {
     }
 
     /// Looks up a relation or index, or throws 42P01 or 3F000.
-    Resolved get(RangeVar name) {
+    public Resolved get(RangeVar name) {
         var schema = QualifiedName.of(name, view()).schema();
         var found = find(schema, name.relname());
         if (found == null) {
@@ -354,20 +354,20 @@ final class DdlStatement {
     }
 
     /// Locks a relation that the statement is about to change.
-    void lock(Relation relation, int mode) {
+    public void lock(Relation relation, int mode) {
         checkChangeable(relation.oid(), relation.name());
         locks.lock(relation, mode);
     }
 
     /// See [ObjectLocks#lockForSession].
-    void lockForSession(Relation table) {
+    public void lockForSession(Relation table) {
         checkChangeable(table.oid(), table.name());
         var timeout = Objects.requireNonNull(backend().rawSetting("lock_timeout"));
         locks.lockForSession(table, Long.parseLong(timeout));
     }
 
     /// Builds the entries of an index, and shows the progress under the name of the command.
-    void fill(Relation table, Relation.Index index, String command) {
+    public void fill(Relation table, Relation.Index index, String command) {
         if (table.isPartitioned()) {
             return;
         }
@@ -381,19 +381,19 @@ final class DdlStatement {
 
     /// Throws 55006 if this transaction still reads or writes the table, or has deferred checks on
     /// it.
-    void checkUnused(Relation table, String command) {
+    public void checkUnused(Relation table, String command) {
         boolean isRead = !command.equals(DROP_INDEX) && backend().hasCursorOn(table.oid());
         checkUnused(table, command, isRead);
     }
 
     /// Like [#checkUnused], for a change that leaves the rows and indexes to a query that reads
     /// them.
-    void checkNotWritten(Relation table, String command) {
+    public void checkNotWritten(Relation table, String command) {
         checkUnused(table, command, false);
     }
 
     /// Throws 55006 if an open query of this session scans the index.
-    void checkNotScanned(Relation.Index index, String command) {
+    public void checkNotScanned(Relation.Index index, String command) {
         if (backend().hasCursorOn(index.oid())) {
             throw new SqlException(
                     SqlState.OBJECT_IN_USE,
@@ -420,7 +420,7 @@ final class DdlStatement {
         }
     }
 
-    void checkChangeable(int oid, String name) {
+    public void checkChangeable(int oid, String name) {
         if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,

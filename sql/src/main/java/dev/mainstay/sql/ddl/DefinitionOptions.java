@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The options in parentheses of CREATE AGGREGATE or OPERATOR. Of a repeated option, the last
 /// counts.
-final class DefinitionOptions {
+public final class DefinitionOptions {
 
     private final Map<String, DefElem> options = new HashMap<>();
 
     /// Warns of each option that is not known, as PostgreSQL does.
     ///
     /// @param known the names of the options; `a=b` makes `a` another name for `b`
-    DefinitionOptions(DdlStatement ddl, String kind, List<DefElem> written, String known) {
+    public DefinitionOptions(DdlStatement ddl, String kind, List<DefElem> written, String known) {
         var names = new HashMap<String, String>();
         for (var name : known.split(" ", -1)) {
             var parts = name.split("=", -1);
@@ -39,7 +39,7 @@ final class DefinitionOptions {
         }
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return options.containsKey(name);
     }
 
@@ -52,13 +52,13 @@ final class DefinitionOptions {
         return option == null ? null : option.arg();
     }
 
-    @Nullable String text(String name) {
+    public @Nullable String text(String name) {
         var value = value(name);
         return value == null ? null : value.text();
     }
 
     /// Returns the qualified name of a function or operator; empty if the option is missing.
-    List<String> name(String name) {
+    public List<String> name(String name) {
         return switch (value(name)) {
             case null -> List.of();
             case TypeName type -> type.names();
@@ -68,13 +68,13 @@ final class DefinitionOptions {
     }
 
     /// Returns the type that an option names. The option must be there.
-    TypeName type(String name) {
+    public TypeName type(String name) {
         return value(name) instanceof TypeName type
                 ? type
                 : new TypeName(name(name), false, false, List.of(), List.of(), -1);
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         var option = options.get(name);
         if (option == null) {
             return false;
@@ -88,7 +88,7 @@ final class DefinitionOptions {
         };
     }
 
-    int integer(String name) {
+    public int integer(String name) {
         var value = value(name);
         if (value instanceof DefElem.Scalar(Constant.IntegerValue(var number))) {
             return number;

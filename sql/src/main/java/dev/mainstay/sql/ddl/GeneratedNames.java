@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Generates names for unnamed objects as PostgreSQL does: `table_column_label`, with a number if
 /// that is taken.
-final class GeneratedNames {
+public final class GeneratedNames {
 
-    static final int NAME_MAX = 63;
+    public static final int NAME_MAX = 63;
 
     /// Its catalog is read for every name, since a name that the statement has dropped is free
     /// again.
@@ -20,18 +20,18 @@ final class GeneratedNames {
     /// The names that the statement has already used in this schema.
     private final Set<String> reserved = new HashSet<>();
 
-    GeneratedNames(DdlStatement ddl) {
+    public GeneratedNames(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
-    void reserve(String name) {
+    public void reserve(String name) {
         reserved.add(name);
     }
 
     /// Returns a free name for a sequence or an index.
     ///
     /// @param isConstraint whether a constraint gets the same name
-    String relation(
+    public String relation(
             String table,
             @Nullable String column,
             String label,
@@ -48,7 +48,7 @@ final class GeneratedNames {
                                 || (isConstraint && hasConstraint(namespace, name)));
     }
 
-    String constraint(
+    public String constraint(
             String table,
             @Nullable String column,
             String label,
@@ -110,7 +110,7 @@ final class GeneratedNames {
     }
 
     /// Returns the longest prefix of at most this many bytes.
-    static String cut(String text, int bytes) {
+    public static String cut(String text, int bytes) {
         int end = text.length();
         while (bytes(text.substring(0, end)) > bytes) {
             end = text.offsetByCodePoints(end, -1);
@@ -119,7 +119,7 @@ final class GeneratedNames {
     }
 
     /// Joins column names into the middle part of a name.
-    static String columns(List<String> columns) {
+    public static String columns(List<String> columns) {
         var joined = new StringBuilder();
         for (var column : columns) {
             if (!joined.isEmpty()) {

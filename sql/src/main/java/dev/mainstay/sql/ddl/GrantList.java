@@ -12,9 +12,9 @@ import java.util.function.UnaryOperator;
 /// from the owner through a chain of grant options.
 ///
 /// @param ofTable for a column, the grants on its table, whose options count for the column too
-record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
+public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
 
-    GrantList(List<Grant> grants, int owner) {
+    public GrantList(List<Grant> grants, int owner) {
         this(grants, owner, List.of());
     }
 
@@ -26,7 +26,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return one.grantee() == other.grantee() && one.grantor() == other.grantor();
     }
 
-    GrantList with(Grant more) {
+    public GrantList with(Grant more) {
         var changed = new ArrayList<>(grants);
         if (changed.stream().noneMatch(grant -> areOfSameRoles(grant, more))) {
             changed.add(more);
@@ -43,7 +43,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Revokes the privileges and grant options of `less`.
-    GrantList without(Grant less) {
+    public GrantList without(Grant less) {
         return changed(grant ->
                 areOfSameRoles(grant, less)
                         ? less(grant, less.privileges(), less.options())
@@ -70,7 +70,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Removes the privileges whose grantor no longer has the grant option.
-    GrantList withoutUnsupported() {
+    public GrantList withoutUnsupported() {
         var options = options();
         return changed(grant ->
                 less(
@@ -81,7 +81,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
 
     /// Makes the owner the grantor of grants that derive from nobody. Earlier builds kept a former
     /// owner as the grantor.
-    GrantList withOrphansAdopted() {
+    public GrantList withOrphansAdopted() {
         var options = options();
         return changed(grant ->
                 options(options, grant.grantor()).isEmpty()
@@ -90,7 +90,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Returns whether the grantor has some of these grant options only through the grantee.
-    boolean isCircular(Grant more) {
+    public boolean isCircular(Grant more) {
         var others =
                 changed(grant ->
                         grant.grantee() == more.grantee()
@@ -126,7 +126,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor.
-    GrantList withOwner(int next) {
+    public GrantList withOwner(int next) {
         var handed =
                 withOrphansAdopted()
                         .changed(grant ->

@@ -3,38 +3,38 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of an index, for the statement that creates or changes it.
-final class IndexDraft {
+public final class IndexDraft {
 
-    final int oid;
-    String name = "";
-    int storage;
-    List<Part> parts = List.of();
-    List<Integer> included = List.of();
-    boolean isUnique;
-    boolean isPrimary;
-    boolean areNullsDistinct = true;
-    @Nullable String predicate;
-    String method = "btree";
-    Map<String, String> options = Map.of();
-    boolean isDeferrable;
-    List<Map<String, String>> classOptions = List.of();
-    List<Integer> exclusionOperators = List.of();
-    boolean isReady = true;
-    boolean isValid = true;
-    boolean hasRecords;
+    public final int oid;
+    public String name = "";
+    public int storage;
+    public List<Part> parts = List.of();
+    public List<Integer> included = List.of();
+    public boolean isUnique;
+    public boolean isPrimary;
+    public boolean areNullsDistinct = true;
+    public @Nullable String predicate;
+    public String method = "btree";
+    public Map<String, String> options = Map.of();
+    public boolean isDeferrable;
+    public List<Map<String, String>> classOptions = List.of();
+    public List<Integer> exclusionOperators = List.of();
+    public boolean isReady = true;
+    public boolean isValid = true;
+    public boolean hasRecords;
 
-    IndexDraft(int oid) {
+    public IndexDraft(int oid) {
         this.oid = oid;
         this.storage = oid;
     }
 
-    IndexDraft(Index index) {
+    public IndexDraft(Index index) {
         oid = index.oid();
         name = index.name();
         storage = index.storage();
@@ -56,17 +56,17 @@ final class IndexDraft {
 
     /// Gives the index an empty storage, whose entries will have the newest form that every member
     /// can maintain.
-    void useNewStorage(int number, DdlStatement ddl) {
+    public void useNewStorage(int number, DdlStatement ddl) {
         storage = number;
         hasRecords = ddl.allows(Feature.ENTRY_RECORDS) && build().isComputed();
     }
 
-    Index build() {
+    public Index build() {
         return as(oid);
     }
 
     /// Builds the index under another oid.
-    Index as(int other) {
+    public Index as(int other) {
         return new Index(
                 other,
                 name,
@@ -94,7 +94,7 @@ final class IndexDraft {
         return draft.build();
     }
 
-    static Index named(Index index, String name) {
+    public static Index named(Index index, String name) {
         var draft = new IndexDraft(index);
         draft.name = name;
         return draft.build();
@@ -102,7 +102,7 @@ final class IndexDraft {
 
     /// Returns the index with the newest key version in its outdated columns, under the same
     /// storage number.
-    static Index updated(Index index, DdlStatement ddl) {
+    public static Index updated(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(index);
         draft.isReady = true;
         draft.isValid = true;
@@ -117,7 +117,7 @@ final class IndexDraft {
     }
 
     /// Returns the index under a new storage number, so that its entries must be rebuilt.
-    static Index renumbered(Index index, DdlStatement ddl) {
+    public static Index renumbered(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(updated(index, ddl));
         draft.useNewStorage(ddl.newOid(), ddl);
         return draft.build();

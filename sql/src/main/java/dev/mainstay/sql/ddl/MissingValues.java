@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /// Keeps the missing values of columns valid while an enum label is renamed, since descriptors
 /// store them as text.
-final class MissingValues {
+public final class MissingValues {
 
     private final DdlStatement ddl;
     private final List<Missing> values = new ArrayList<>();
@@ -23,7 +23,7 @@ final class MissingValues {
     /// @param stored the value as a row stores it, which does not depend on labels
     private record Missing(int table, int column, byte[] stored) {}
 
-    MissingValues(DdlStatement ddl, int type) {
+    public MissingValues(DdlStatement ddl, int type) {
         this.ddl = ddl;
         var users = new RowTypeUsers(ddl, type);
         for (var table : ddl.view().relationsUsingType(type)) {
@@ -41,7 +41,7 @@ final class MissingValues {
     /// Writes the enums within a column's type again, unchanged, when the column gets a missing
     /// value. A concurrent rename of a label then conflicts with this transaction, whichever
     /// commits first.
-    static void touchEnums(DdlStatement ddl, Column column) {
+    public static void touchEnums(DdlStatement ddl, Column column) {
         if (Integer.compareUnsigned(column.type(), CatalogKeys.FIRST_OID) < 0) {
             return;
         }
@@ -61,7 +61,7 @@ final class MissingValues {
     }
 
     /// Writes the missing values with the new labels.
-    void finish() {
+    public void finish() {
         for (var value : values) {
             var table = Objects.requireNonNull(ddl.view().relation(value.table));
             var column = table.column(value.column);

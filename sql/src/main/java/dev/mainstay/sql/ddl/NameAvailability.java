@@ -5,17 +5,17 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 
 /// Checks that the names of new relations, indexes and types are free.
-final class NameAvailability {
+public final class NameAvailability {
 
     private final DdlStatement ddl;
 
-    NameAvailability(DdlStatement ddl) {
+    public NameAvailability(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     /// Returns false if the name is free. If a relation or index has it, returns true with
     /// `ifNotExists`, and otherwise throws 42P07.
-    boolean exists(int namespace, String name, boolean ifNotExists) {
+    public boolean exists(int namespace, String name, boolean ifNotExists) {
         boolean isTaken =
                 ddl.view().relation(namespace, name) != null
                         || ddl.view().tableOfIndex(namespace, name) != null
@@ -31,7 +31,7 @@ final class NameAvailability {
     }
 
     /// Throws 42710 if a type has the name that a new relation's row type needs.
-    void checkRowType(int namespace, String name) {
+    public void checkRowType(int namespace, String name) {
         var type = ddl.view().type(namespace, name);
         if ((type != null && !type.isArray())
                 || ddl.editor.isTaken(CatalogPrefix.TYPE, namespace, name)) {

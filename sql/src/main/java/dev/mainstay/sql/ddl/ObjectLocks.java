@@ -19,9 +19,9 @@ import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ import java.util.Set;
 /// - Dropping or renaming an object takes the exclusive lock, and so waits for those statements.
 /// - After either lock, [CatalogChangedException] restarts the statement if its catalog is out of
 ///   date in that respect.
-final class ObjectLocks {
+public final class ObjectLocks {
     private final Transaction transaction;
     private final CatalogEditor editor;
 
@@ -64,7 +64,7 @@ final class ObjectLocks {
     }
 
     /// Locks a relation that the statement is about to change.
-    void lock(Relation relation, int mode) {
+    public void lock(Relation relation, int mode) {
         if (mode == TableLockMode.SHARE) {
             awaitOtherSharers(relation);
         }
@@ -101,7 +101,7 @@ final class ObjectLocks {
     }
 
     /// Locks an object against all statements that change it or start to refer to it.
-    void lockExclusively(CatalogObject object) {
+    public void lockExclusively(CatalogObject object) {
         if (exclusive.add(object.key())) {
             editor.lock(object, RowLockMode.UPDATE);
             if (isNewlyReferenced(object.key())) {
@@ -154,7 +154,7 @@ final class ObjectLocks {
     }
 
     /// Locks an object against being dropped or renamed.
-    void lockShared(CatalogObject needed) {
+    public void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             lockShared(relation, TableLockMode.ACCESS_SHARE);
         } else {
@@ -163,19 +163,19 @@ final class ObjectLocks {
     }
 
     /// Locks a relation that the statement relies on, but does not change.
-    void lockShared(Relation relation, int mode) {
+    public void lockShared(Relation relation, int mode) {
         transaction.tables().lock(relation.oid(), mode, LockWait.BLOCK);
         editor.lock(relation, RowLockMode.KEY_SHARE);
     }
 
     /// Locks an object against other changes, but not against statements that start to refer to it.
-    void lockForChange(CatalogObject object) {
+    public void lockForChange(CatalogObject object) {
         editor.lock(object, RowLockMode.NO_KEY_UPDATE);
     }
 
     /// Locks the tables that a query reads. As in PostgreSQL, a new view or table does that before
     /// it reserves its own name.
-    void lockSources(Query query) {
+    public void lockSources(Query query) {
         for (var reference : QueryReferences.of(query, editor.view())) {
             int oid = reference.object();
             if (reference.catalog() == BuiltInObjects.CLASS_RELATION

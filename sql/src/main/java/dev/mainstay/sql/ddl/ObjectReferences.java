@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the stored objects that a catalog object needs: its schema and owner, the types, functions
 /// and tables that it names, and their schemas, which stored SQL names too.
-final class ObjectReferences {
+public final class ObjectReferences {
     private final CatalogSnapshot catalog;
     private final Map<Key, CatalogObject> found = new LinkedHashMap<>();
 
@@ -52,12 +52,12 @@ final class ObjectReferences {
     }
 
     /// Returns the needed objects by key. Those that `catalog` lacks are left out.
-    static Map<Key, CatalogObject> of(CatalogObject object, CatalogSnapshot catalog) {
+    public static Map<Key, CatalogObject> of(CatalogObject object, CatalogSnapshot catalog) {
         return find(object, catalog).found;
     }
 
     /// Returns the needed objects that `catalog` lacks.
-    static Set<ObjectAddress> missing(CatalogObject object, CatalogSnapshot catalog) {
+    public static Set<ObjectAddress> missing(CatalogObject object, CatalogSnapshot catalog) {
         return find(object, catalog).missing;
     }
 

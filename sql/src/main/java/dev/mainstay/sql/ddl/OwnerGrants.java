@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Maintains an object's ACL when it is stored: a new object gets its owner's default privileges,
 /// and a new owner takes over the former owner's.
-final class OwnerGrants {
+public final class OwnerGrants {
 
     private final DdlStatement ddl;
 
-    OwnerGrants(DdlStatement ddl) {
+    public OwnerGrants(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -47,7 +47,7 @@ final class OwnerGrants {
         }
     }
 
-    static RolePrivileges.@Nullable Target target(CatalogObject object) {
+    public static RolePrivileges.@Nullable Target target(CatalogObject object) {
         return switch (object) {
             case Relation relation ->
                     relation.kind() == RelationKind.COMPOSITE_TYPE
@@ -107,7 +107,7 @@ final class OwnerGrants {
     }
 
     /// Returns what ALTER DEFAULT PRIVILEGES has stored, or null.
-    @Nullable DefaultGrants defaults(int role, int schema, AclKind kind) {
+    public @Nullable DefaultGrants defaults(int role, int schema, AclKind kind) {
         return (DefaultGrants) ddl.editor.current(new DefaultGrants(role, schema, kind, List.of()));
     }
 }

@@ -9,7 +9,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 
 /// The indexes and constraints that a partitioned table cannot have.
-final class PartitionedTableRules {
+public final class PartitionedTableRules {
 
     private PartitionedTableRules() {}
 
@@ -64,7 +64,7 @@ final class PartitionedTableRules {
         }
     }
 
-    static SqlException noExclusion() {
+    public static SqlException noExclusion() {
         return new SqlException(
                 SqlState.FEATURE_NOT_SUPPORTED,
                 "exclusion constraints are not supported on partitioned tables");

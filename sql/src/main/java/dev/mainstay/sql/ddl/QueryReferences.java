@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Collects the tables, columns, views, types, functions and sequences that a query names.
-final class QueryReferences {
+public final class QueryReferences {
 
     /// The current query and those that enclose it, innermost first.
     private final Deque<Query> levels = new ArrayDeque<>();
@@ -40,7 +40,7 @@ final class QueryReferences {
         this.catalog = catalog;
     }
 
-    static List<Reference> of(Query query, CatalogView catalog) {
+    public static List<Reference> of(Query query, CatalogView catalog) {
         var references = new QueryReferences(catalog);
         references.visit(query);
         return List.copyOf(references.found);
@@ -137,13 +137,13 @@ final class QueryReferences {
         };
     }
 
-    static List<ObjectAddress> procedure(int oid) {
+    public static List<ObjectAddress> procedure(int oid) {
         return isUsers(oid) || ExtensionMembers.find(oid) != null
                 ? List.of(new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, oid, 0))
                 : List.of();
     }
 
-    static List<ObjectAddress> operators(List<Integer> oids) {
+    public static List<ObjectAddress> operators(List<Integer> oids) {
         return oids.stream()
                 .map(CollatedOperators::plain)
                 .filter(QueryReferences::isUsers)

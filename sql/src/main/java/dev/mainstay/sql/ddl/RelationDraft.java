@@ -28,44 +28,44 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of a relation's descriptor, for the statement that creates or changes it.
-final class RelationDraft {
+public final class RelationDraft {
 
-    final int oid;
-    int namespace;
-    String name;
-    RelationKind kind;
-    int owner;
-    final List<Column> columns = new ArrayList<>();
-    final List<Index> indexes = new ArrayList<>();
-    final List<Constraint> constraints = new ArrayList<>();
-    final List<Reference> references = new ArrayList<>();
-    final List<Trigger> triggers = new ArrayList<>();
-    int storage;
-    @Nullable String definition;
-    @Nullable Sequence sequence;
-    int rowType;
-    int rowArrayType;
-    long session;
-    boolean isUnlogged;
-    boolean isPopulated = true;
-    Map<String, String> options = new LinkedHashMap<>();
-    ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
-    RowSecurity rowSecurity = RowSecurity.NONE;
+    public final int oid;
+    public int namespace;
+    public String name;
+    public RelationKind kind;
+    public int owner;
+    public final List<Column> columns = new ArrayList<>();
+    public final List<Index> indexes = new ArrayList<>();
+    public final List<Constraint> constraints = new ArrayList<>();
+    public final List<Reference> references = new ArrayList<>();
+    public final List<Trigger> triggers = new ArrayList<>();
+    public int storage;
+    public @Nullable String definition;
+    public @Nullable Sequence sequence;
+    public int rowType;
+    public int rowArrayType;
+    public long session;
+    public boolean isUnlogged;
+    public boolean isPopulated = true;
+    public Map<String, String> options = new LinkedHashMap<>();
+    public ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
+    public RowSecurity rowSecurity = RowSecurity.NONE;
 
-    TableFlags flags = TableFlags.NONE;
+    public TableFlags flags = TableFlags.NONE;
 
     /// The fields of [Inheritance].
-    final List<Integer> parents = new ArrayList<>();
+    public final List<Integer> parents = new ArrayList<>();
 
-    @Nullable PartitionKey partitionKey;
-    @Nullable PartitionBound bound;
-    boolean isDetaching;
-    final Set<Integer> inheritedOnly = new HashSet<>();
-    final Map<Integer, Integer> parentParts = new HashMap<>();
+    public @Nullable PartitionKey partitionKey;
+    public @Nullable PartitionBound bound;
+    public boolean isDetaching;
+    public final Set<Integer> inheritedOnly = new HashSet<>();
+    public final Map<Integer, Integer> parentParts = new HashMap<>();
     private final long version;
 
     /// Starts a new relation.
-    RelationDraft(int oid, int namespace, String name, RelationKind kind, int owner) {
+    public RelationDraft(int oid, int namespace, String name, RelationKind kind, int owner) {
         this.oid = oid;
         this.namespace = namespace;
         this.name = name;
@@ -74,7 +74,7 @@ final class RelationDraft {
         this.version = 0;
     }
 
-    RelationDraft(Relation relation) {
+    public RelationDraft(Relation relation) {
         oid = relation.oid();
         namespace = relation.namespace();
         name = relation.name();
@@ -107,7 +107,7 @@ final class RelationDraft {
         parentParts.putAll(inheritance.parentParts());
     }
 
-    Relation build() {
+    public Relation build() {
         return new Relation(
                 oid,
                 namespace,
@@ -154,7 +154,7 @@ final class RelationDraft {
                 parents, partitionKey, bound, isDetaching, inheritedOnly, parentParts);
     }
 
-    @Nullable Column column(String wanted) {
+    public @Nullable Column column(String wanted) {
         for (var column : columns) {
             if (!column.isDropped() && column.name().equals(wanted)) {
                 return column;
@@ -163,16 +163,16 @@ final class RelationDraft {
         return null;
     }
 
-    @Nullable Index primary() {
+    public @Nullable Index primary() {
         return !indexes.isEmpty() && indexes.getFirst().isPrimary() ? indexes.getFirst() : null;
     }
 
-    void change(Column column, UnaryOperator<ColumnDraft> by) {
+    public void change(Column column, UnaryOperator<ColumnDraft> by) {
         columns.set(column.number() - 1, by.apply(new ColumnDraft(column)).build());
     }
 
     /// Adds an index; the primary key's comes first.
-    void add(Index index) {
+    public void add(Index index) {
         if (index.isPrimary()) {
             indexes.addFirst(index);
         } else {
@@ -181,13 +181,13 @@ final class RelationDraft {
     }
 
     /// Replaces the references of the SQL text `dependent`.
-    void refer(int dependent, List<Reference> now) {
+    public void refer(int dependent, List<Reference> now) {
         references.removeIf(reference -> reference.dependent() == dependent);
         references.addAll(now);
     }
 
     /// Runs CLUSTER ON or, with null, SET WITHOUT CLUSTER.
-    void clusterOn(@Nullable String index) {
+    public void clusterOn(@Nullable String index) {
         if (index == null) {
             flags = flags.withClusteredIndex(0);
             return;

@@ -4,11 +4,11 @@ import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.kind.RelationKind;
 
 /// Checks that a relation is of the kind that a statement names.
-final class RelationKinds {
+public final class RelationKinds {
 
     private RelationKinds() {}
 
-    static boolean is(RelationKind kind, ObjectType type) {
+    public static boolean is(RelationKind kind, ObjectType type) {
         return switch (type) {
             case TABLE -> kind.isTable();
             case VIEW -> kind == RelationKind.VIEW;
@@ -21,13 +21,13 @@ final class RelationKinds {
         };
     }
 
-    static void check(DdlStatement.Resolved found, ObjectType type) {
+    public static void check(DdlStatement.Resolved found, ObjectType type) {
         if (!is(found.kind(), type)) {
             throw DdlErrors.wrongKind(found.name(), article(type));
         }
     }
 
-    static String article(ObjectType type) {
+    public static String article(ObjectType type) {
         return switch (type) {
             case INDEX -> "an index";
             case MATVIEW -> "a materialized view";

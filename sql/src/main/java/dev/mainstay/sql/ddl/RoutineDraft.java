@@ -15,33 +15,33 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of a routine, for the statement that creates or changes it.
-final class RoutineDraft {
+public final class RoutineDraft {
 
-    int oid;
-    int namespace;
-    String name = "";
-    RoutineKind kind = RoutineKind.FUNCTION;
-    int owner;
-    String language = "";
-    List<Parameter> parameters = List.of();
-    int returnType;
-    boolean returnsSet;
-    Volatility volatility = Volatility.VOLATILE;
-    boolean isStrict;
-    boolean isSecurityDefiner;
-    boolean isLeakproof;
-    ParallelSafety parallel = ParallelSafety.UNSAFE;
-    String cost = "";
-    String rows = "";
-    Map<String, String> settings = new LinkedHashMap<>();
-    String source = "";
-    boolean isStandard;
-    List<Reference> references = List.of();
-    @Nullable AggregateDefinition aggregate;
+    public int oid;
+    public int namespace;
+    public String name = "";
+    public RoutineKind kind = RoutineKind.FUNCTION;
+    public int owner;
+    public String language = "";
+    public List<Parameter> parameters = List.of();
+    public int returnType;
+    public boolean returnsSet;
+    public Volatility volatility = Volatility.VOLATILE;
+    public boolean isStrict;
+    public boolean isSecurityDefiner;
+    public boolean isLeakproof;
+    public ParallelSafety parallel = ParallelSafety.UNSAFE;
+    public String cost = "";
+    public String rows = "";
+    public Map<String, String> settings = new LinkedHashMap<>();
+    public String source = "";
+    public boolean isStandard;
+    public List<Reference> references = List.of();
+    public @Nullable AggregateDefinition aggregate;
 
-    RoutineDraft() {}
+    public RoutineDraft() {}
 
-    RoutineDraft(Routine routine) {
+    public RoutineDraft(Routine routine) {
         oid = routine.oid();
         namespace = routine.namespace();
         name = routine.name();
@@ -65,7 +65,7 @@ final class RoutineDraft {
         aggregate = routine.aggregate();
     }
 
-    Routine build() {
+    public Routine build() {
         return new Routine(
                 oid,
                 namespace,

@@ -20,16 +20,16 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the routine that a statement names, with or without its argument types.
-final class RoutineNames {
+public final class RoutineNames {
 
     private final DdlStatement ddl;
 
-    RoutineNames(DdlStatement ddl) {
+    public RoutineNames(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     /// Returns the routine. Throws 42883 if there is none, and 42809 if it is of the wrong kind.
-    Routine get(ObjectType type, ObjectWithArgs object) {
+    public Routine get(ObjectType type, ObjectWithArgs object) {
         var arguments = object.args();
         var types = arguments == null ? null : types(arguments);
         var found = find(object.names(), types);
@@ -82,7 +82,7 @@ final class RoutineNames {
     }
 
     /// Returns the oid of the one of the [RestrictedFunctions] that a name means, or 0.
-    int findRestricted(ObjectWithArgs object) {
+    public int findRestricted(ObjectWithArgs object) {
         var arguments = object.args();
         var types = arguments == null ? null : types(arguments);
         var path = ddl.routinePath(QualifiedName.of(object.names(), ddl.view()).schema());
@@ -104,7 +104,7 @@ final class RoutineNames {
         return type.keywords().toLowerCase(Locale.ROOT);
     }
 
-    List<Integer> types(List<@Nullable TypeName> written) {
+    public List<Integer> types(List<@Nullable TypeName> written) {
         var types = new ArrayList<Integer>();
         for (var type : written) {
             types.add(type == null ? 0 : TypeResolver.resolve(type, ddl.view()).type());
@@ -165,7 +165,7 @@ final class RoutineNames {
         return text.toString();
     }
 
-    String signature(Routine routine) {
+    public String signature(Routine routine) {
         return routine.name() + signature(routine.inputTypes()).replace(", ", ",");
     }
 }

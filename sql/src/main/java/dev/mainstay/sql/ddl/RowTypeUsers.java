@@ -12,18 +12,18 @@ import java.util.stream.IntStream;
 
 /// Finds stored columns that contain values of a type. Such a column keeps the type's relation from
 /// changing its columns.
-final class RowTypeUsers {
+public final class RowTypeUsers {
 
     private final DdlStatement ddl;
     private final int rowType;
 
-    RowTypeUsers(DdlStatement ddl, int rowType) {
+    public RowTypeUsers(DdlStatement ddl, int rowType) {
         this.ddl = ddl;
         this.rowType = rowType;
     }
 
     /// Throws 0A000 if a stored column uses the relation's row type.
-    void check(RelationDraft relation) {
+    public void check(RelationDraft relation) {
         if (rowType == 0) {
             return;
         }
@@ -42,7 +42,7 @@ final class RowTypeUsers {
     /// Lets stored values of the relation's row type lack a column that is being added. Throws
     /// 0A000 if the column has a default, as PostgreSQL does, or if such values are keys of an
     /// index.
-    void prepareNewColumn(RelationDraft relation) {
+    public void prepareNewColumn(RelationDraft relation) {
         var added = relation.columns.getLast();
         for (var other :
                 rowType == 0 ? List.<Relation>of() : ddl.view().relationsUsingType(rowType)) {
@@ -65,13 +65,13 @@ final class RowTypeUsers {
 
     /// Returns whether the column contains values of the type at any depth. The type need not be a
     /// row type.
-    boolean isUsedBy(Relation.Column column) {
+    public boolean isUsedBy(Relation.Column column) {
         return !column.isDropped() && uses(column.type());
     }
 
     /// Returns whether the column contains values of the type within a domain that is an element of
     /// an array or a field of a row.
-    boolean isUsedByNestedDomain(Relation.Column column) {
+    public boolean isUsedByNestedDomain(Relation.Column column) {
         return !column.isDropped() && hasNestedDomain(column.type(), false);
     }
 

@@ -15,14 +15,14 @@ import dev.mainstay.sql.function.PolymorphicTypes;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A function body of the SQL standard, whose names are resolved when the function is created. It
 /// is stored as text with parameters `$1`, `$2` and so on: either `RETURN …`, or statements with
 /// semicolons.
-final class StandardBody {
+public final class StandardBody {
 
     private static final String RETURN = "RETURN ";
 
@@ -32,16 +32,16 @@ final class StandardBody {
     private boolean writes;
 
     /// @param routine supplies the parameters that the body may name
-    StandardBody(DdlStatement ddl, Routine routine) {
+    public StandardBody(DdlStatement ddl, Routine routine) {
         this.ddl = ddl;
         this.routine = routine;
     }
 
-    List<Reference> references() {
+    public List<Reference> references() {
         return references;
     }
 
-    String text(List<Statement> body) {
+    public String text(List<Statement> body) {
         if (routine.inputTypes().stream().anyMatch(PolymorphicTypes::isPolymorphic)) {
             throw new SqlException(
                     SqlState.INVALID_FUNCTION_DEFINITION,
@@ -78,11 +78,11 @@ final class StandardBody {
                 what + " is not yet supported in unquoted SQL function body");
     }
 
-    static boolean isReturn(Routine routine) {
+    public static boolean isReturn(Routine routine) {
         return routine.source().startsWith(RETURN);
     }
 
-    static String write(List<Query> queries, boolean isReturn, Deparser deparser) {
+    public static String write(List<Query> queries, boolean isReturn, Deparser deparser) {
         if (isReturn) {
             var value = queries.getFirst().targets.getFirst().expression();
             return RETURN + deparser.expression(value, null);
@@ -93,7 +93,7 @@ final class StandardBody {
     }
 
     /// Analyzes the queries of a stored body.
-    List<Query> read() {
+    public List<Query> read() {
         var source =
                 isReturn(routine)
                         ? "SELECT " + routine.source().substring(RETURN.length())

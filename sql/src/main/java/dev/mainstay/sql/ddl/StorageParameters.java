@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// The options of `WITH (…)` and `SET (…)`, by the kind of object that takes them. Names and values
 /// are checked as PostgreSQL checks them, also where they have no effect here: a dump repeats them,
 /// and PostgreSQL would not restore an object with a wrong one.
-enum StorageParameters {
+public enum StorageParameters {
     TABLE,
     /// The options with the prefix `toast.`. They are checked and discarded, as for a PostgreSQL
     /// table that has no TOAST table.
@@ -54,11 +54,11 @@ enum StorageParameters {
     private record Choice(String shown, String words) implements Values {}
 
     /// Returns the parameters that a table, view or materialized view accepts.
-    static StorageParameters ofRelation(RelationKind kind) {
+    public static StorageParameters ofRelation(RelationKind kind) {
         return kind == RelationKind.VIEW ? VIEW : TABLE;
     }
 
-    static StorageParameters ofIndex(IndexMethod method) {
+    public static StorageParameters ofIndex(IndexMethod method) {
         return switch (method) {
             case BTREE -> INDEX;
             case HASH, SPGIST -> HASH_INDEX;
@@ -69,13 +69,14 @@ enum StorageParameters {
     }
 
     /// Returns the checked options of a new object.
-    Map<String, String> read(List<DefElem> given) {
+    public Map<String, String> read(List<DefElem> given) {
         var options = given.stream().filter(option -> !isWithoutOids(option)).toList();
         return change(Map.of(), options, false);
     }
 
     /// Returns the options after `SET (…)` or `RESET (…)`.
-    Map<String, String> change(Map<String, String> known, List<DefElem> given, boolean isReset) {
+    public Map<String, String> change(
+            Map<String, String> known, List<DefElem> given, boolean isReset) {
         var changed = new LinkedHashMap<>(known);
         var seen = new HashSet<String>();
         for (var option : given) {
@@ -103,7 +104,7 @@ enum StorageParameters {
         return changed;
     }
 
-    static SqlException repeated(String name) {
+    public static SqlException repeated(String name) {
         return invalid("parameter \"" + name + "\" specified more than once");
     }
 

@@ -8,12 +8,12 @@ import dev.mainstay.sql.setting.SettingList;
 import java.util.ArrayList;
 
 /// Formats the values of the settings that are stored for roles, databases and functions.
-final class StoredSettings {
+public final class StoredSettings {
 
     private StoredSettings() {}
 
     /// Returns the arguments of SET as one text.
-    static String value(VariableSetStmt set) {
+    public static String value(VariableSetStmt set) {
         var name = String.valueOf(set.name());
         if (SettingList.find(name) == null && name.indexOf('.') < 0) {
             throw new SqlException(

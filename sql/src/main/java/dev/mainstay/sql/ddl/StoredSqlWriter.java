@@ -26,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Analyzes the expressions of DDL, and deparses them into the qualified SQL that descriptors
 /// store.
-final class StoredSqlWriter {
+public final class StoredSqlWriter {
 
     private final DdlStatement ddl;
 
-    StoredSqlWriter(DdlStatement ddl) {
+    public StoredSqlWriter(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     /// An expression, with the SQL that the catalog stores for it.
-    record Stored(String text, Expr expression, CatalogView catalog) {
+    public record Stored(String text, Expr expression, CatalogView catalog) {
 
         /// Returns the attribute numbers that the expression uses, ascending.
-        List<Integer> columns() {
+        public List<Integer> columns() {
             Set<Integer> found = new LinkedHashSet<>();
             ExprTree.contains(
                     expression,
@@ -51,17 +51,17 @@ final class StoredSqlWriter {
             return found.stream().sorted().toList();
         }
 
-        boolean isImmutable() {
+        public boolean isImmutable() {
             return new Mutability(catalog).isImmutable(expression);
         }
 
-        boolean isVolatile() {
+        public boolean isVolatile() {
             return new Mutability(catalog).isVolatile(expression);
         }
 
         /// Returns the objects, other than built-in ones, that the expression names, as references
         /// of `dependent`.
-        List<Reference> references(int dependent, int relation) {
+        public List<Reference> references(int dependent, int relation) {
             var found = new LinkedHashSet<Reference>();
             ExprTree.contains(
                     expression,
@@ -103,13 +103,13 @@ final class StoredSqlWriter {
     }
 
     /// Analyzes stored SQL again, against a relation with columns of the same names.
-    Stored reanalyze(String text, Relation relation, DdlExpressionKind kind) {
+    public Stored reanalyze(String text, Relation relation, DdlExpressionKind kind) {
         var expression = new Analyzer(ddl.analyzer()).readForDeparse(text, relation, kind, 0, -1);
         return new Stored(text, expression, ddl.view());
     }
 
     /// Analyzes a stored expression again, after a column of `relation` has changed its type.
-    Stored retyped(String text, Relation relation, DdlExpressionKind kind) {
+    public Stored retyped(String text, Relation relation, DdlExpressionKind kind) {
         var expression = new Analyzer(ddl.analyzer()).readRetyped(text, relation, kind);
         if (kind != DdlExpressionKind.INDEX && !isBoolean(expression.type())) {
             throw notBoolean(expression, kind);
@@ -128,7 +128,7 @@ final class StoredSqlWriter {
     }
 
     /// Analyzes a column's default or, with `relation`, its generation expression.
-    Stored value(Expression written, ColumnDraft column, @Nullable Relation relation) {
+    public Stored value(Expression written, ColumnDraft column, @Nullable Relation relation) {
         var kind = relation == null ? DdlExpressionKind.DEFAULT : DdlExpressionKind.GENERATED;
         try {
             return stored(analyze(written, relation, kind, column.type, column.typmod), relation);
@@ -146,13 +146,13 @@ final class StoredSqlWriter {
         }
     }
 
-    String typeName(int oid) {
+    public String typeName(int oid) {
         var type = ddl.view().type(oid);
         return type == null ? "???" : TypeNames.format(type);
     }
 
     /// Analyzes the condition of a CHECK or of a partial index.
-    Stored condition(Expression written, Relation relation, DdlExpressionKind kind) {
+    public Stored condition(Expression written, Relation relation, DdlExpressionKind kind) {
         var expression = analyze(written, relation, kind, 0, -1);
         if (expression.type() == Oids.UNKNOWN || isBoolean(expression.type())) {
             return stored(analyze(written, relation, kind, Oids.BOOL, -1), relation);
@@ -182,12 +182,12 @@ final class StoredSqlWriter {
     }
 
     /// Analyzes the default of a function's parameter.
-    Stored parameter(Expression written, int type) {
+    public Stored parameter(Expression written, int type) {
         return stored(analyze(written, null, DdlExpressionKind.DEFAULT, type, -1), null);
     }
 
     /// Analyzes an index expression.
-    Stored key(Expression written, Relation relation) {
+    public Stored key(Expression written, Relation relation) {
         return stored(analyze(written, relation, DdlExpressionKind.INDEX, 0, -1), relation);
     }
 

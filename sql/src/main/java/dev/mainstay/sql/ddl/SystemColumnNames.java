@@ -5,18 +5,18 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.Set;
 
 /// The names of the system columns, which no column may take and no index may use.
-final class SystemColumnNames {
+public final class SystemColumnNames {
 
     private static final Set<String> SYSTEM =
             Set.of("ctid", "xmin", "cmin", "xmax", "cmax", "tableoid");
 
     private SystemColumnNames() {}
 
-    static boolean isSystem(String name) {
+    public static boolean isSystem(String name) {
         return SYSTEM.contains(name);
     }
 
-    static void checkNotSystem(String name) {
+    public static void checkNotSystem(String name) {
         if (SYSTEM.contains(name)) {
             throw new SqlException(
                     SqlState.DUPLICATE_COLUMN,
@@ -24,7 +24,7 @@ final class SystemColumnNames {
         }
     }
 
-    static void checkNoIndex(String name) {
+    public static void checkNoIndex(String name) {
         if (SYSTEM.contains(name)) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
@@ -32,7 +32,7 @@ final class SystemColumnNames {
         }
     }
 
-    static void checkNotSystem(String action, String name) {
+    public static void checkNotSystem(String action, String name) {
         if (SYSTEM.contains(name)) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,

@@ -8,16 +8,16 @@ import java.util.Map;
 
 /// Rewrites a table under new storage numbers, because the encoding or the order of its rows
 /// changes, and deletes the old rows.
-final class TableRebuild {
+public final class TableRebuild {
 
     private final DdlStatement ddl;
 
-    TableRebuild(DdlStatement ddl) {
+    public TableRebuild(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     /// Stores the changed descriptor, and rewrites the rows where PostgreSQL leaves them in place.
-    Relation run(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
+    public Relation run(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
         var after = runAsInPostgres(before, draft, values);
         OwnRewrites.note(before, after, ddl.context.transaction());
         return after;
@@ -25,7 +25,8 @@ final class TableRebuild {
 
     /// Like [#run], where PostgreSQL rewrites too. The transaction then reads the newest rows at
     /// every isolation level.
-    Relation runAsInPostgres(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
+    public Relation runAsInPostgres(
+            Relation before, RelationDraft draft, Map<Integer, Expr> values) {
         var after = renumbered(draft);
         ddl.put(after);
         ddl.rewrite().rewrite(ddl.rewriteContext(), before, after, values);
@@ -35,7 +36,7 @@ final class TableRebuild {
     }
 
     /// Replaces the table by an empty one.
-    Relation empty(Relation before, RelationDraft draft) {
+    public Relation empty(Relation before, RelationDraft draft) {
         var after = renumbered(draft);
         ddl.put(after);
         discard(before);
@@ -45,12 +46,12 @@ final class TableRebuild {
     /// Like [#empty], and tells logical decoding why.
     ///
     /// @param statement see [StorageChange]
-    void truncate(Relation before, StorageChange.Cause cause, int statement) {
+    public void truncate(Relation before, StorageChange.Cause cause, int statement) {
         replace(before, renumbered(new RelationDraft(before)), cause, statement);
     }
 
     /// Like [#truncate], with a descriptor from [#renumbered].
-    void replace(Relation before, Relation after, StorageChange.Cause cause, int statement) {
+    public void replace(Relation before, Relation after, StorageChange.Cause cause, int statement) {
         ddl.put(after);
         record(before, after, cause, statement);
         discard(before);
@@ -61,13 +62,13 @@ final class TableRebuild {
                 ddl.context.transaction(), ddl.view(), before, after, cause, statement);
     }
 
-    Relation renumbered(RelationDraft draft) {
+    public Relation renumbered(RelationDraft draft) {
         draft.storage = ddl.newOid();
         draft.indexes.replaceAll(index -> IndexDraft.renumbered(index, ddl));
         return draft.build();
     }
 
-    void discard(Relation before) {
+    public void discard(Relation before) {
         ddl.discard(before, before.storage());
         for (var index : before.indexes()) {
             if (!index.holdsRows()) {

@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Numeric;

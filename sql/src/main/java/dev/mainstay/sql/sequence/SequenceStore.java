@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.nio.ByteBuffer;
@@ -177,7 +177,7 @@ final class SequenceStore {
 
     /// Returns the true position: the one in memory, unless another node has written since.
     private static Position position(
-            SequenceDefinition target, Block block, @Nullable StoredRow row) {
+            SequenceDefinition target, Block block, @Nullable StoredValue row) {
         var known = block.position;
         boolean isOwn =
                 row != null
@@ -186,7 +186,7 @@ final class SequenceStore {
         return known != null && isOwn ? known : stored(target, row);
     }
 
-    static Position stored(SequenceDefinition target, @Nullable StoredRow row) {
+    static Position stored(SequenceDefinition target, @Nullable StoredValue row) {
         if (row == null) {
             return new Position(target.definition().first(), false);
         }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps a node from taking a fixed snapshot just before an [EmptyTableLoad] commits its new
+/// Keeps a node from taking a fixed snapshot just before an `EmptyTableLoad` commits its new
 /// storage, which that snapshot could not write without 40001. Thread-safe.
 ///
 /// The load takes the swap lock, and then has each member count an announcement and list its open

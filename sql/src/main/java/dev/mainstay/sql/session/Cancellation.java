@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement must be cancelled, and why. Any thread requests a cancellation,
 /// and the session's thread acts on it. A request is ignored while no statement runs.
-final class Cancellation {
+public final class Cancellation {
 
     static final String BY_USER = "canceling statement due to user request";
     static final String BY_TIMEOUT = "canceling statement due to statement timeout";
@@ -40,7 +40,7 @@ final class Cancellation {
 
     /// Notes that the statement, or one that it has called, is of a kind that writes. It may read
     /// for hours before its first write.
-    void noteWriting() {
+    public void noteWriting() {
         isWriting = true;
     }
 
@@ -70,7 +70,7 @@ final class Cancellation {
     }
 
     /// Throws if the statement is cancelled or otherwise interrupted.
-    void check() {
+    public void check() {
         checkReason();
         Interrupts.check();
     }

@@ -10,11 +10,11 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 
 /// The name of a statement in CommandComplete and in error messages, such as `CREATE TABLE`.
-final class CommandTag {
+public final class CommandTag {
 
     private CommandTag() {}
 
-    static String of(Statement statement) {
+    public static String of(Statement statement) {
         return switch (statement) {
             case PreparableStmt planned -> of(planned);
             case TableStmt table -> of(table);

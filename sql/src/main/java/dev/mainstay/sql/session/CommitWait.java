@@ -4,20 +4,20 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.StandbyNames;
-import dev.mainstay.sql.txn.SessionAsyncCommits;
-import dev.mainstay.sql.txn.SyncStandbyRule;
+import dev.mainstay.sql.txn.store.SessionAsyncCommits;
+import dev.mainstay.sql.txn.store.SyncStandbyRule;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Applies `synchronous_commit` and `synchronous_standby_names`: makes a commit wait for standbys
 /// beyond the majority, like PostgreSQL's `syncrep.c`. The transaction is already visible during
 /// that wait, and cancelling the wait does not undo it.
-final class CommitWait {
+public final class CommitWait {
 
     private static final long POLL_NANOS = 50_000_000;
 
     /// PostgreSQL's `wait_event` for this wait.
-    static final String EVENT = "SyncRep";
+    public static final String EVENT = "SyncRep";
 
     private final SessionContext context;
 

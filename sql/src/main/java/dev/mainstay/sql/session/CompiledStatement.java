@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param columns null if the statement returns no rows
 /// @param path the search path under which its names were resolved
 /// @param variables the variables of the enclosing function, or null
-record CompiledStatement(
+public record CompiledStatement(
         StatementSource source,
         List<Integer> types,
         @Nullable Prepared prepared,
@@ -38,7 +38,7 @@ record CompiledStatement(
                     List.of(),
                     null);
 
-    CompiledStatement with(@Nullable VariableResolver others) {
+    public CompiledStatement with(@Nullable VariableResolver others) {
         return new CompiledStatement(
                 source, types, prepared, parameterTypes, columns, path, others);
     }
@@ -56,7 +56,7 @@ record CompiledStatement(
     }
 
     /// Whether the statement is a SELECT without a data-modifying CTE.
-    boolean isQuery() {
+    public boolean isQuery() {
         return prepared != null
                 && source.statement() instanceof SelectStmt select
                 && (select.withClause() == null
@@ -64,7 +64,7 @@ record CompiledStatement(
                                 .allMatch(cte -> cte.ctequery() instanceof SelectStmt));
     }
 
-    boolean isPlanned() {
+    public boolean isPlanned() {
         return prepared != null;
     }
 }

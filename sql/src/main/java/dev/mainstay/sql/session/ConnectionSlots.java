@@ -12,9 +12,9 @@ import java.util.Set;
 /// As in PostgreSQL, the last `superuser_reserved_connections` slots are for superusers, and
 /// replication connections have slots of their own. The node's own work and the console need no
 /// slot, so no number of clients can stop them.
-final class ConnectionSlots {
+public final class ConnectionSlots {
 
-    enum Kind {
+    public enum Kind {
         CLIENT,
         REPLICATION,
         INTERNAL

@@ -6,16 +6,16 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// The counters of `pg_stat_database`, for this node's sessions of one database since the node
 /// started. Thread-safe.
-final class DatabaseCounters {
+public final class DatabaseCounters {
 
-    final LongAdder tempFiles = new LongAdder();
-    final LongAdder tempBytes = new LongAdder();
-    final LongAdder commits = new LongAdder();
-    final LongAdder rollbacks = new LongAdder();
-    final LongAdder deadlocks = new LongAdder();
-    final LongAdder oldSnapshots = new LongAdder();
-    final LongAdder sessions = new LongAdder();
-    final LongAdder killedSessions = new LongAdder();
+    public final LongAdder tempFiles = new LongAdder();
+    public final LongAdder tempBytes = new LongAdder();
+    public final LongAdder commits = new LongAdder();
+    public final LongAdder rollbacks = new LongAdder();
+    public final LongAdder deadlocks = new LongAdder();
+    public final LongAdder oldSnapshots = new LongAdder();
+    public final LongAdder sessions = new LongAdder();
+    public final LongAdder killedSessions = new LongAdder();
 
     /// The times of closed sessions. Guarded by itself.
     private final Times past = new Times();

@@ -134,7 +134,7 @@ public interface Engine {
     /// Prepares storage for an empty table, which nobody else sees.
     NewStorage newStorage(Relation table, StatementContext work);
 
-    /// The storage that a COPY fills in place of an empty table's own; see [EmptyTableLoad].
+    /// The storage that a COPY fills in place of an empty table's own; see `EmptyTableLoad`.
     interface NewStorage {
         /// Returns the descriptor to load.
         Relation table();

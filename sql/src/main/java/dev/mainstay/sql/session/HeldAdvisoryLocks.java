@@ -2,10 +2,10 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.AdvisoryLocks;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.SessionLocks;
-import dev.mainstay.sql.txn.SessionLocks.Kept;
-import dev.mainstay.sql.txn.SessionLocks.Name;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.sql.txn.owner.SessionLocks.Kept;
+import dev.mainstay.sql.txn.owner.SessionLocks.Name;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import java.util.SequencedSet;
 /// Counts the advisory locks of one session as PostgreSQL does: a session lock is held until it has
 /// been unlocked as often as it was taken, and a transaction lock until its transaction or
 /// savepoint ends. [SessionLocks] holds a lock for as long as either kind needs it.
-final class HeldAdvisoryLocks implements AdvisoryLocks {
+public final class HeldAdvisoryLocks implements AdvisoryLocks {
     private final SessionContext context;
     private final SessionLocks locks;
     private final Map<Lock, Hold> ofSession = new HashMap<>();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the work for a client's message so that any [Interrupts#check] can abort it: for a cancel
 /// request, for `statement_timeout`, or because the node needs its memory. Used by the session's
 /// thread, except for the methods of [HeapUser.Owner].
-final class InterruptScope implements HeapUser.Owner {
+public final class InterruptScope implements HeapUser.Owner {
 
     private static final int MEASURED_OBJECTS_MAX = 1_000_000;
 
@@ -70,7 +70,7 @@ final class InterruptScope implements HeapUser.Owner {
     }
 
     /// Like [#run], for work that counts as one statement for cancellation and timeout.
-    void runTimed(Runnable work) {
+    public void runTimed(Runnable work) {
         run(() ->
                 timed(() -> {
                     work.run();

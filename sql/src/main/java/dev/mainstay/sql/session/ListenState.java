@@ -4,6 +4,8 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.NotificationChannels;
+import dev.mainstay.sql.session.notify.Notification;
+import dev.mainstay.sql.session.notify.NotificationBroadcast;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session's LISTEN channels and its transaction's pending notifications. LISTEN, UNLISTEN and
 /// NOTIFY all take effect at commit.
-final class ListenState implements NotificationChannels {
+public final class ListenState implements NotificationChannels {
 
     private static final int CHANNEL_BYTES_MAX = 63;
     private static final int PAYLOAD_BYTES_MAX = 7_999;
@@ -66,7 +68,7 @@ final class ListenState implements NotificationChannels {
     }
 
     /// Sets a savepoint. Returns an action that undoes all later LISTEN, UNLISTEN and NOTIFY.
-    Runnable mark() {
+    public Runnable mark() {
         int changeCount = changes.size();
         int sentCount = sent.size();
         long bytes = sentBytes;
@@ -92,11 +94,11 @@ final class ListenState implements NotificationChannels {
         return List.copyOf(channels);
     }
 
-    void listen(String channel) {
+    public void listen(String channel) {
         changes.add(new Change(channel, false));
     }
 
-    void unlisten(@Nullable String channel) {
+    public void unlisten(@Nullable String channel) {
         changes.add(new Change(channel, true));
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoadHistory {
 
     /// The request by which another member asks for the rows.
-    static final String REQUEST = "load_history";
+    public static final String REQUEST = "load_history";
 
     private static final long STEP_MICROS = 2_000_000;
     private static final int STEPS_KEPT = 300;
@@ -64,7 +64,7 @@ public final class LoadHistory {
         lastStep = step;
     }
 
-    synchronized List<Map<String, @Nullable Object>> rows() {
+    public synchronized List<Map<String, @Nullable Object>> rows() {
         return List.copyOf(rows);
     }
 }

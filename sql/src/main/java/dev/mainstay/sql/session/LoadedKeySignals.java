@@ -2,16 +2,16 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.txn.LoadLocks;
-import dev.mainstay.sql.txn.LoadedKeys;
+import dev.mainstay.sql.txn.owner.LoadedKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Tells all members where a converting [EmptyTableLoad] keeps its [LoadedKeys]. A request is a
+/// Tells all members where a converting `EmptyTableLoad` keeps its [LoadedKeys]. A request is a
 /// verb, followed by pairs of storage numbers: an index's own, and that of its loaded keys.
-final class LoadedKeySignals {
+public final class LoadedKeySignals {
 
     private static final String ADD = "add-loaded-keys";
     private static final String WITHDRAW = "withdraw-loaded-keys";
@@ -23,7 +23,7 @@ final class LoadedKeySignals {
     private boolean areKeysEnough = true;
 
     /// @param loaded the table's descriptor with the new storage
-    LoadedKeySignals(SessionContext context, Relation table, Relation loaded) {
+    public LoadedKeySignals(SessionContext context, Relation table, Relation loaded) {
         this.context = context;
         for (int i = 0; i < table.indexes().size(); i++) {
             var own = table.indexes().get(i);
@@ -43,7 +43,7 @@ final class LoadedKeySignals {
 
     /// Returns true if the writers on every member now wait for the loaded keys. Either way the
     /// caller must call [#withdraw].
-    boolean tryAdd() {
+    public boolean tryAdd() {
         if (!areKeysEnough) {
             return false;
         }
@@ -51,7 +51,7 @@ final class LoadedKeySignals {
         return send(ADD);
     }
 
-    void withdraw() {
+    public void withdraw() {
         if (areKeysEnough) {
             var _ = send(WITHDRAW);
         }
@@ -68,12 +68,12 @@ final class LoadedKeySignals {
                 .allMatch(reply -> reply.length > 0 && !MemberRows.decode(reply).isEmpty());
     }
 
-    static boolean isRequest(String question) {
+    public static boolean isRequest(String question) {
         return question.startsWith(ADD) || question.startsWith(WITHDRAW);
     }
 
     /// Serves a request, and confirms it with a row. Any thread.
-    static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
+    public static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
         var keys = sessions.transactions().lockOwners().loadedKeys;
         var words = question.split(" ", -1);
         for (int i = 1; i + 1 < words.length; i += 2) {

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The encoding in which one member sends rows of a system view to another. Members may run
 /// different builds, so each value carries its column name. An unknown type tag fails the decoding.
-final class MemberRows {
+public final class MemberRows {
 
     private MemberRows() {}
 
-    static byte[] encode(List<Map<String, @Nullable Object>> rows) {
+    public static byte[] encode(List<Map<String, @Nullable Object>> rows) {
         var out = new ByteSink(256 * (rows.size() + 1)).varint(rows.size());
         for (var row : rows) {
             var known = new HashMap<>(row);
@@ -42,7 +42,7 @@ final class MemberRows {
         }
     }
 
-    static List<Map<String, @Nullable Object>> decode(byte[] told) {
+    public static List<Map<String, @Nullable Object>> decode(byte[] told) {
         var in = new ByteSource(told);
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (long i = in.varint(); i > 0; i--) {
@@ -69,7 +69,8 @@ final class MemberRows {
     }
 
     /// Returns the role of a `pg_stat_activity` row. Members of older builds send only its name.
-    static @Nullable Role roleOf(Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
+    public static @Nullable Role roleOf(
+            Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
         if (row.get("usesysid") instanceof Long oid) {
             return catalog.role(oid.intValue());
         }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A session's prepared statements. The protocol's Parse and SQL's PREPARE share one namespace. The
 /// unnamed statement has the empty name.
-final class NamedStatements {
+public final class NamedStatements {
 
     /// One prepared statement. It is compiled again when the catalog changes.
-    static final class Named {
+    public static final class Named {
 
         final long preparedMicros = SessionClock.micros();
         final boolean isFromSql;
-        CompiledStatement compiled;
+        public CompiledStatement compiled;
         private long genericPlans;
         private long customPlans;
 
@@ -27,7 +27,7 @@ final class NamedStatements {
             this.isFromSql = isFromSql;
         }
 
-        void countRun(SessionSettings settings) {
+        public void countRun(SessionSettings settings) {
             var prepared = compiled.prepared();
             if (prepared != null && prepared.usesCustomPlans(settings)) {
                 customPlans++;
@@ -39,12 +39,12 @@ final class NamedStatements {
 
     private final Map<String, Named> byName = new HashMap<>();
 
-    void add(String name, CompiledStatement compiled, boolean isFromSql) {
+    public void add(String name, CompiledStatement compiled, boolean isFromSql) {
         checkFree(name);
         byName.put(name, new Named(compiled, isFromSql));
     }
 
-    void checkFree(String name) {
+    public void checkFree(String name) {
         if (!name.isEmpty() && byName.containsKey(name)) {
             throw new SqlException(
                     SqlState.DUPLICATE_PSTATEMENT,
@@ -56,7 +56,7 @@ final class NamedStatements {
         return byName.get(name);
     }
 
-    Named get(String name) {
+    public Named get(String name) {
         var found = byName.get(name);
         if (found == null) {
             throw new SqlException(
@@ -68,16 +68,16 @@ final class NamedStatements {
         return found;
     }
 
-    void remove(String name) {
+    public void remove(String name) {
         byName.remove(name);
     }
 
-    void clear() {
+    public void clear() {
         byName.clear();
     }
 
     /// Returns an action that restores the statements that exist now.
-    Runnable mark() {
+    public Runnable mark() {
         var before = Map.copyOf(byName);
         return () -> {
             byName.clear();
@@ -85,7 +85,7 @@ final class NamedStatements {
         };
     }
 
-    List<Backend.Prepared> all() {
+    public List<Backend.Prepared> all() {
         return byName.entrySet().stream()
                 .filter(entry -> !entry.getKey().isEmpty())
                 .map(entry -> {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The role, the settings and the definitions of functions are those of the moment: see
 /// [QueryCatalog].
-final class OpenQuery implements Rows {
+public final class OpenQuery implements Rows {
 
     private final SessionContext context;
     private final Engine.Prepared plan;
@@ -45,7 +45,7 @@ final class OpenQuery implements Rows {
 
     /// Starts a plan under the current statement's snapshot. The query is listed in
     /// [SessionContext#queries] until it is closed.
-    static OpenQuery start(
+    public static OpenQuery start(
             SessionContext context, CompiledStatement compiled, @Nullable Object[] arguments) {
         var plan = Objects.requireNonNull(compiled.prepared());
         var rows = context.engine().run(plan, arguments, context.work());

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// The open transactions that may still write, with the ages of their snapshots, as of one moment.
 public final class OpenSnapshots {
 
-    static final String REQUEST = "open snapshots";
+    public static final String REQUEST = "open snapshots";
 
     /// Like [#REQUEST], but also announces a swap: see [AnnouncedSwaps].
-    static final String SWAP_REQUEST = "open snapshots before a swap";
+    public static final String SWAP_REQUEST = "open snapshots before a swap";
 
     private static final String DATABASE = "database";
     private static final String IS_FIXED = "is_fixed";
@@ -26,7 +26,7 @@ public final class OpenSnapshots {
         this.rows = rows;
     }
 
-    static OpenSnapshots ofNode(Sessions sessions) {
+    public static OpenSnapshots ofNode(Sessions sessions) {
         return new OpenSnapshots(rows(sessions));
     }
 
@@ -36,7 +36,7 @@ public final class OpenSnapshots {
     }
 
     /// Like [#ofCluster], and announces a swap to the members.
-    static OpenSnapshots beforeSwap(Sessions sessions, Cluster cluster) {
+    public static OpenSnapshots beforeSwap(Sessions sessions, Cluster cluster) {
         return ask(SWAP_REQUEST, sessions, cluster);
     }
 
@@ -50,7 +50,7 @@ public final class OpenSnapshots {
     }
 
     /// Answers [#REQUEST] or [#SWAP_REQUEST]. Any thread.
-    static List<Map<String, @Nullable Object>> answer(Sessions sessions, String request) {
+    public static List<Map<String, @Nullable Object>> answer(Sessions sessions, String request) {
         if (request.equals(SWAP_REQUEST)) {
             sessions.swaps.announce();
         }
@@ -73,7 +73,7 @@ public final class OpenSnapshots {
     }
 
     /// Returns whether a REPEATABLE READ or SERIALIZABLE transaction is open in a database.
-    boolean hasFixed(int databaseOid) {
+    public boolean hasFixed(int databaseOid) {
         for (Map<String, @Nullable Object> row : rows) {
             if (isFixed(row) && row.get(DATABASE) instanceof Integer oid && oid == databaseOid) {
                 return true;

@@ -11,20 +11,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A statement with its arguments, ready to run or partly read. Bind and DECLARE create portals.
-final class Portal {
+public final class Portal {
 
     /// The options of DECLARE.
     ///
     /// @param isScroll null if neither SCROLL nor NO SCROLL was given
-    record Options(boolean isBinary, boolean isHold, @Nullable Boolean isScroll) {
+    public record Options(boolean isBinary, boolean isHold, @Nullable Boolean isScroll) {
 
         static final Options NONE = new Options(false, false, false);
     }
 
-    final String name;
-    final CompiledStatement compiled;
-    final @Nullable Object[] arguments;
-    final short[] formats;
+    public final String name;
+    public final CompiledStatement compiled;
+    public final @Nullable Object[] arguments;
+    public final short[] formats;
     final Options options;
     final long createdMicros = SessionClock.micros();
 
@@ -33,9 +33,9 @@ final class Portal {
 
     /// The tables whose row keys follow the columns of a cursor's rows, and when the cursor was
     /// declared. WHERE CURRENT OF needs both.
-    List<Integer> keyedTables = List.of();
+    public List<Integer> keyedTables = List.of();
 
-    RowMoves.@Nullable Moment declared;
+    public RowMoves.@Nullable Moment declared;
 
     private @Nullable RunningStatement running;
     private @Nullable PortalRows rows;
@@ -49,10 +49,10 @@ final class Portal {
 
     /// Whether the portal is executing. If its statement ends the transaction, the portal is not
     /// closed.
-    boolean isBusy;
+    public boolean isBusy;
 
     /// Whether a FOR loop reads the portal; see `RoutineHost.pinCursor`.
-    boolean isPinned;
+    public boolean isPinned;
 
     /// The time and rows so far, and whether they were added to `pg_stat_statements`.
     long spentNanos;
@@ -60,7 +60,7 @@ final class Portal {
     long sentRows;
     boolean isCounted;
 
-    Portal(
+    public Portal(
             String name,
             CompiledStatement compiled,
             @Nullable Object[] arguments,
@@ -76,17 +76,17 @@ final class Portal {
     }
 
     /// Returns the running statement, or null before the first execution.
-    @Nullable RunningStatement running() {
+    public @Nullable RunningStatement running() {
         return running;
     }
 
-    void start(RunningStatement started) {
+    public void start(RunningStatement started) {
         running = started;
         rows = new PortalRows(started.rows(), keyedTables.size(), options.isScroll);
     }
 
     /// Returns the result columns, or null if the statement returns no rows.
-    @Nullable List<ResultColumn> columns() {
+    public @Nullable List<ResultColumn> columns() {
         if (currentColumns != null) {
             return currentColumns;
         }
@@ -96,7 +96,7 @@ final class Portal {
     /// Makes a started query return its rows in the current definitions of their types.
     ///
     /// @param newer returns null if the catalog cannot have changed
-    void followTypes(Supplier<@Nullable CatalogView> newer) {
+    public void followTypes(Supplier<@Nullable CatalogView> newer) {
         var plan = compiled.prepared();
         var columns = columns();
         if (plan == null || columns == null || !ResultColumn.canChange(columns)) {
@@ -114,7 +114,7 @@ final class Portal {
     }
 
     /// Returns the rows of a portal that has started.
-    PortalRows rows() {
+    public PortalRows rows() {
         return Objects.requireNonNull(rows, "the portal has not started");
     }
 
@@ -124,7 +124,7 @@ final class Portal {
 
     /// Runs work that reads the portal. Throws 55000 if the portal is executing already, has failed
     /// in earlier work, or has run a statement without rows.
-    <T extends @Nullable Object> T run(Supplier<T> work) {
+    public <T extends @Nullable Object> T run(Supplier<T> work) {
         if (isBusy || isFailed || (running != null && running.columns() == null)) {
             throw cannotRun();
         }
@@ -144,7 +144,7 @@ final class Portal {
         return hasRun;
     }
 
-    SqlException cannotRun() {
+    public SqlException cannotRun() {
         return new SqlException(
                 SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal \"" + name + "\" cannot be run");
     }
@@ -174,7 +174,7 @@ final class Portal {
                 });
     }
 
-    boolean isHeld() {
+    public boolean isHeld() {
         return isHeld;
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The query runs once, and only forward. A portal that may scroll stores each row that it has
 /// read, so a position has the same row on every visit.
-final class PortalRows {
+public final class PortalRows {
 
     /// Stored rows beyond this size spill to a file.
     private static final long HEAP_BYTES = Thresholds.of(1 << 20, 256);
@@ -61,15 +61,15 @@ final class PortalRows {
         return isScrollable;
     }
 
-    long position() {
+    public long position() {
         return position;
     }
 
-    boolean isAtEnd() {
+    public boolean isAtEnd() {
         return isAtEnd;
     }
 
-    boolean isOnRow() {
+    public boolean isOnRow() {
         return position > 0 && !isAtEnd;
     }
 
@@ -79,7 +79,7 @@ final class PortalRows {
     }
 
     /// Moves forward and returns the row, or null after the last row.
-    @Nullable Object @Nullable [] next() {
+    public @Nullable Object @Nullable [] next() {
         if (isAtEnd) {
             return null;
         }
@@ -138,7 +138,7 @@ final class PortalRows {
     }
 
     /// Moves forward, and returns the number of rows that it has found.
-    long skipForward(long count) {
+    public long skipForward(long count) {
         long from = position;
         position += Math.max(0, Math.min(count - 1, storedAhead()));
         while (position - from < count && next() != null) {
@@ -148,7 +148,7 @@ final class PortalRows {
     }
 
     /// Moves backward and returns the row, or null before the first row.
-    @Nullable Object @Nullable [] previous() {
+    public @Nullable Object @Nullable [] previous() {
         var buffer = checkScrollable();
         if (isAtEnd) {
             isAtEnd = false;
@@ -159,7 +159,7 @@ final class PortalRows {
     }
 
     /// Moves backward, and returns the number of rows that it has found.
-    long skipBackward(long count) {
+    public long skipBackward(long count) {
         checkScrollable();
         if (count == 0) {
             return 0;
@@ -172,12 +172,12 @@ final class PortalRows {
     }
 
     /// Moves to before the first row, and returns the number of rows that it has passed.
-    long rewind() {
+    public long rewind() {
         return position == 0 && !isAtEnd ? 0 : skipBackward(Long.MAX_VALUE);
     }
 
     /// Returns an action that moves back to the current position. All rows must be stored.
-    Runnable mark() {
+    public Runnable mark() {
         long before = position;
         boolean wasAtEnd = isAtEnd;
         return () -> {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A session's portals by name. A cursor is a portal.
-final class Portals {
+public final class Portals {
 
     private final Map<String, Portal> byName = new LinkedHashMap<>();
     private long created;
@@ -22,16 +22,16 @@ final class Portals {
     private final Set<String> failed = new HashSet<>();
 
     /// Returns the number of portals created so far.
-    long created() {
+    public long created() {
         return created;
     }
 
-    long newNumber() {
+    public long newNumber() {
         return created++;
     }
 
     /// Adds a portal. Only the unnamed portal may replace an existing one.
-    void add(Portal portal) {
+    public void add(Portal portal) {
         var before = byName.get(portal.name);
         if (before != null) {
             if (!portal.name.isEmpty()) {
@@ -43,14 +43,14 @@ final class Portals {
         byName.put(portal.name, portal);
     }
 
-    @Nullable Portal find(String name) {
+    public @Nullable Portal find(String name) {
         return byName.get(name);
     }
 
     /// Returns a portal, or fails with 34000.
     ///
     /// @param kind the word for the error message: portal or cursor
-    Portal get(String name, String kind) {
+    public Portal get(String name, String kind) {
         var found = byName.get(name);
         if (found == null) {
             throw new SqlException(
@@ -59,7 +59,7 @@ final class Portals {
         return found;
     }
 
-    void remove(String name) {
+    public void remove(String name) {
         failed.remove(name);
         var portal = byName.remove(name);
         if (portal != null) {
@@ -68,11 +68,11 @@ final class Portals {
     }
 
     /// Closes all portals that are not executing.
-    void removeAll() {
+    public void removeAll() {
         removeIf(portal -> !portal.isBusy);
     }
 
-    List<Portal> list() {
+    public List<Portal> list() {
         return List.copyOf(byName.values());
     }
 
@@ -89,7 +89,7 @@ final class Portals {
     }
 
     /// Stores the rows of the cursors of FOR loops, before a procedure ends its transaction.
-    void holdPinned() {
+    public void holdPinned() {
         list().stream()
                 .filter(portal -> portal.isPinned && portal.canBeHeld())
                 .forEach(Portal::hold);
@@ -127,7 +127,7 @@ final class Portals {
     }
 
     /// Closes the portals created since a savepoint.
-    void rollbackTo(long number) {
+    public void rollbackTo(long number) {
         removeIf(portal -> portal.number >= number);
     }
 
@@ -154,7 +154,7 @@ final class Portals {
         return byName.isEmpty();
     }
 
-    List<Backend.Cursor> all() {
+    public List<Backend.Cursor> all() {
         return byName.values().stream()
                 .filter(portal -> !portal.name.isEmpty())
                 .map(portal ->

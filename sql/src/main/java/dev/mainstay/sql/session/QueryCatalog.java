@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The two catalogs of an [OpenQuery]. The steps of its plan keep the catalog with which the query
 /// started. The functions that it calls also see the DDL that its transaction has run since.
-final class QueryCatalog {
+public final class QueryCatalog {
 
     private final SessionContext context;
     private final CatalogView planned;
@@ -53,7 +53,7 @@ final class QueryCatalog {
         return current;
     }
 
-    int checkedRole() {
+    public int checkedRole() {
         return checkedRole;
     }
 
@@ -100,7 +100,7 @@ final class QueryCatalog {
     /// first call, and apply only if the function had one of them when the query started.
     ///
     /// @param now the newest definition; null if the function was dropped
-    Callee callee(int function, @Nullable Routine now) {
+    public Callee callee(int function, @Nullable Routine now) {
         if (firstCalls == null) {
             firstCalls = new HashMap<>();
         }

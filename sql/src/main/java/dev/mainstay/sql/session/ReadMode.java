@@ -2,7 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.setting.LsnSetting;
 import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.store.Recency;
 import java.util.Locale;
 
 /// Derives a session's [Recency] from `ha.read_mode` and its related settings, and caches it.

@@ -9,8 +9,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of a connection with `replication=database`. Such a connection also takes
 /// SQL, by the simple protocol.
-final class ReplicationCommands {
+public final class ReplicationCommands {
 
     private final SessionContext context;
 
@@ -259,7 +259,7 @@ final class ReplicationCommands {
     }
 
     /// Returns the columns of `pg_stat_replication` that `pg_stat_activity` lacks. Any thread.
-    Map<String, Object> status() {
+    public Map<String, Object> status() {
         var running = sender;
         var row =
                 new HashMap<String, Object>(

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 /// @param columns null if the client receives no rows; the rows are then only counted
 /// @param tag such as `SELECT`; the row count is appended if `isCounted`
 /// @param formats the result formats of a cursor; see [SessionClient#columns]
-record RunningStatement(
+public record RunningStatement(
         @Nullable List<ResultColumn> columns,
         Rows rows,
         String tag,
         boolean isCounted,
         short[] formats) {
 
-    static final short[] TEXT = {};
+    public static final short[] TEXT = {};
 
     static final Rows NO_ROWS = Listed.NONE;
 
     /// Returns a statement that has already finished.
-    static RunningStatement done(String tag) {
+    public static RunningStatement done(String tag) {
         return new RunningStatement(null, Listed.NONE, tag, false, TEXT);
     }
 
-    static RunningStatement of(
+    public static RunningStatement of(
             List<ResultColumn> columns,
             Iterator<@Nullable Object[]> rows,
             String tag,
@@ -36,13 +36,13 @@ record RunningStatement(
     }
 
     /// Like [#of], with the row count in the tag.
-    static RunningStatement counted(
+    public static RunningStatement counted(
             @Nullable List<ResultColumn> columns, Iterator<@Nullable Object[]> rows, String tag) {
         return new RunningStatement(columns, new Listed(rows), tag, true, TEXT);
     }
 
     /// Returns a statement that has finished, and has only counted its rows.
-    static RunningStatement counted(String tag, long count) {
+    public static RunningStatement counted(String tag, long count) {
         var rows = LongStream.range(0, count).mapToObj(_ -> Session.NO_ARGUMENTS);
         return counted(null, rows.iterator(), tag);
     }

@@ -7,7 +7,7 @@ package dev.mainstay.sql.session;
 /// @param portals the number of portals created before it
 /// @param modes the transaction modes at that time
 /// @param undo undoes later LISTEN, UNLISTEN and NOTIFY
-record Savepoint(
+public record Savepoint(
         String name,
         int mark,
         int advisory,

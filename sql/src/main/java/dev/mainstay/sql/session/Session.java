@@ -12,6 +12,7 @@ import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Used by one thread, except for [#cancel] and [#terminate].
 public final class Session implements AutoCloseable {
 
-    static final @Nullable Object[] NO_ARGUMENTS = {};
+    public static final @Nullable Object[] NO_ARGUMENTS = {};
 
     private final SessionContext context;
     private final SessionClient client;
@@ -51,16 +52,16 @@ public final class Session implements AutoCloseable {
         return context.processId;
     }
 
-    int databaseOid() {
+    public int databaseOid() {
         return context.databaseOid;
     }
 
-    SessionContext context() {
+    public SessionContext context() {
         return context;
     }
 
     /// Marks the session as active, for work that is no message of a client.
-    void beginWork() {
+    public void beginWork() {
         activity.run("");
     }
 
@@ -101,7 +102,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// Any thread.
-    @Nullable ReplicationCommands replication() {
+    public @Nullable ReplicationCommands replication() {
         return replication;
     }
 
@@ -411,16 +412,16 @@ public final class Session implements AutoCloseable {
     }
 
     /// Any thread.
-    boolean hasTransaction() {
+    public boolean hasTransaction() {
         return context.block.begun() != null;
     }
 
     /// Any thread.
-    Progress progress() {
+    public Progress progress() {
         return context.progress;
     }
 
-    Backends.Activity activity() {
+    public Backends.Activity activity() {
         return activity.now();
     }
 

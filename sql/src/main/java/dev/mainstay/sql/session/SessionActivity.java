@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A session's row of `pg_stat_activity`. The session's thread writes it and any thread reads it,
 /// so it may be slightly stale.
-final class SessionActivity {
+public final class SessionActivity {
 
     /// PostgreSQL's `track_activity_query_size`, without the terminating zero.
     private static final int SHOWN = 1023;
@@ -84,10 +84,10 @@ final class SessionActivity {
     }
 
     /// Sums over sessions, in microseconds.
-    static final class Times {
-        long session;
-        long active;
-        long idleInTransaction;
+    public static final class Times {
+        public long session;
+        public long active;
+        public long idleInTransaction;
     }
 
     Activity now() {

@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.Formats;
 /// Applies `ha.as_of`: gives the session's statements a past catalog, by which their scans read the
 /// past too. The transaction's snapshot stays in the present, and supplies the history and today's
 /// rights.
-final class SessionAsOf {
+public final class SessionAsOf {
 
     private final SessionContext context;
 
@@ -37,12 +37,12 @@ final class SessionAsOf {
         context.env.forgetCatalog();
     }
 
-    boolean isPast() {
+    public boolean isPast() {
         return !point.isEmpty();
     }
 
     /// Returns whether the statements that begin from now on read the past.
-    boolean isSet() {
+    public boolean isSet() {
         return !context.settings.get(AsOfSetting.NAME).isEmpty();
     }
 
@@ -79,7 +79,7 @@ final class SessionAsOf {
     }
 
     /// Throws 25006 while the setting is in effect, also for what a read-only transaction may do.
-    void checkPresent(String tag) {
+    public void checkPresent(String tag) {
         if (isSet()) {
             throw AsOfSetting.readOnly(tag);
         }

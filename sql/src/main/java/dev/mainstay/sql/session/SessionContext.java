@@ -10,12 +10,13 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.txn.InternalCommits;
 import dev.mainstay.sql.txn.ReadProof;
-import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.sql.txn.store.InternalCommits;
+import dev.mainstay.sql.txn.store.Recency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,55 +30,55 @@ public final class SessionContext {
     /// The classes of errors that say nothing about the data or the catalog.
     private static final Set<String> TRANSIENT = Set.of("08", "25", "40", "53", "55", "57");
 
-    final Sessions node;
-    final int processId;
+    public final Sessions node;
+    public final int processId;
     final Login login;
-    final int databaseOid;
+    public final int databaseOid;
     final NodeStatistics statistics;
     final DatabaseCounters counters;
 
     /// The oid of the role that logged in, which stays valid if the role is renamed.
     final int loginRole;
 
-    final SessionClient client;
-    final SessionSettings settings;
+    public final SessionClient client;
+    public final SessionSettings settings;
     final SessionRole role;
-    final TransactionBlock block;
-    final Cancellation cancellation;
-    final NamedStatements statements = new NamedStatements();
-    final Portals portals = new Portals();
+    public final TransactionBlock block;
+    public final Cancellation cancellation;
+    public final NamedStatements statements = new NamedStatements();
+    public final Portals portals = new Portals();
 
     /// The queries that have started and are not closed yet.
     final List<OpenQuery> queries = new ArrayList<>();
 
     /// The queries of the FOR loops that are running in functions, the innermost last.
-    final List<SuspendedQuery> loops = new ArrayList<>(0);
+    public final List<SuspendedQuery> loops = new ArrayList<>(0);
 
-    final Progress progress = new Progress();
-    final SessionCatalog catalog;
-    final SessionEnv env;
-    final SessionState state;
-    final HeldAdvisoryLocks locks;
-    final SessionLocks sessionLocks;
+    public final Progress progress = new Progress();
+    public final SessionCatalog catalog;
+    public final SessionEnv env;
+    public final SessionState state;
+    public final HeldAdvisoryLocks locks;
+    public final SessionLocks sessionLocks;
     final SessionSlots slots = new SessionSlots(this);
-    final ListenState listening;
+    public final ListenState listening;
     final NotificationQueue inbox;
-    final InterruptScope interrupts;
+    public final InterruptScope interrupts;
     final SessionServices sessionServices;
-    final EngineServices engineServices;
-    final StatementCompiler compiler;
-    final Dispatcher dispatcher;
+    public final EngineServices engineServices;
+    public final StatementCompiler compiler;
+    public final Dispatcher dispatcher;
     final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
-    final StatementAttempt attempt = new StatementAttempt();
-    final SessionAsOf asOf = new SessionAsOf(this);
+    public final StatementAttempt attempt = new StatementAttempt();
+    public final SessionAsOf asOf = new SessionAsOf(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.
-    boolean isInImplicitBlock;
+    public boolean isInImplicitBlock;
 
     /// Whether the current statement is one of several in a simple query. PostgreSQL treats such a
     /// query as a transaction block.
-    boolean isInMultiStatementQuery;
+    public boolean isInMultiStatementQuery;
 
     /// See [SessionState#queryText]. An idle session drops the text, which may be large.
     @Nullable String queryText;
@@ -92,7 +93,7 @@ public final class SessionContext {
 
     private int functions;
 
-    final CallStack calls = new CallStack();
+    public final CallStack calls = new CallStack();
 
     /// Whether a snapshot of the current statement, or of a calling statement, was proven fresh.
     private boolean isProvenSince;
@@ -164,14 +165,14 @@ public final class SessionContext {
         sessionLocks.cancel();
     }
 
-    Engine engine() {
+    public Engine engine() {
         return node.engine();
     }
 
     /// Begins a statement in the transaction, with a new snapshot if the isolation level allows it.
     ///
     /// @param isProven whether the snapshot must be as fresh as the session's read mode demands
-    void beginStatement(boolean isProven) {
+    public void beginStatement(boolean isProven) {
         beginStatement(isProven ? ReadProof.FIRST : ReadProof.NONE);
     }
 
@@ -196,7 +197,7 @@ public final class SessionContext {
     }
 
     /// Returns whether the current statement may have an unproven snapshot.
-    boolean isUnproven() {
+    public boolean isUnproven() {
         return unproven == statement;
     }
 
@@ -220,7 +221,7 @@ public final class SessionContext {
 
     /// See [dev.mainstay.sql.txn.TablesInUse#renewView]. With a fixed snapshot only the catalog is
     /// renewed.
-    boolean renewView() {
+    public boolean renewView() {
         boolean isRenewed =
                 !isViewFixed && (transaction().tables().renewView() || block.isSnapshotKept());
         if (isRenewed) {
@@ -232,7 +233,7 @@ public final class SessionContext {
     /// Runs a function, procedure or DO block within the current statement.
     ///
     /// @param isFixed whether the code uses the caller's snapshot and writes nothing
-    <T extends @Nullable Object> T callNested(boolean isFixed, Supplier<T> code) {
+    public <T extends @Nullable Object> T callNested(boolean isFixed, Supplier<T> code) {
         boolean wasInside = isInside;
         boolean wasFixed = isViewFixed;
         var snapshots = transaction().snapshots();
@@ -254,7 +255,7 @@ public final class SessionContext {
         }
     }
 
-    void runNested(boolean isFixed, Runnable code) {
+    public void runNested(boolean isFixed, Runnable code) {
         callNested(
                 isFixed,
                 () -> {
@@ -265,7 +266,7 @@ public final class SessionContext {
 
     /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
     /// The new transaction has no snapshot yet, so its modes are still open.
-    void endInside(boolean isCommit) {
+    public void endInside(boolean isCommit) {
         attempt.forbid();
         if (isCommit) {
             commit();
@@ -276,26 +277,26 @@ public final class SessionContext {
     }
 
     /// Whether a function is running. Unlike a procedure, a function may not end the transaction.
-    boolean isInFunction() {
+    public boolean isInFunction() {
         return functions > 0;
     }
 
-    void addFunctions(int change) {
+    public void addFunctions(int change) {
         functions += change;
     }
 
     /// Whether a function, procedure or DO block is running within the current statement.
-    boolean isInside() {
+    public boolean isInside() {
         return isInside;
     }
 
-    boolean isViewFixed() {
+    public boolean isViewFixed() {
         return isViewFixed;
     }
 
     /// Makes the next function prove its snapshot fresh, because the client has had time to learn
     /// of other commits since the last proof.
-    void expireProof() {
+    public void expireProof() {
         isProvenSince &= isInside;
     }
 
@@ -325,7 +326,7 @@ public final class SessionContext {
         return awaited.relation() == 0 ? "virtualxid" : "relation";
     }
 
-    void commit() {
+    public void commit() {
         boolean hasWritten = block.hasWritten();
         expireProof();
         long began = hasWritten ? System.nanoTime() : 0;
@@ -371,7 +372,7 @@ public final class SessionContext {
         }
     }
 
-    void rollback() {
+    public void rollback() {
         if (block.state() != TransactionBlock.State.IDLE) {
             counters.rollbacks.increment();
         }
@@ -415,24 +416,24 @@ public final class SessionContext {
     }
 
     /// Returns the session state to pass to the [Engine].
-    StatementContext work() {
+    public StatementContext work() {
         return new StatementContext(transaction(), catalog, env, settings);
     }
 
-    Transaction transaction() {
+    public Transaction transaction() {
         return block.transaction();
     }
 
-    CatalogView view() {
+    public CatalogView view() {
         return env.catalog();
     }
 
-    void warn(SqlState state, String message) {
+    public void warn(SqlState state, String message) {
         client.sendNotice(Notice.warning(state, message));
     }
 
     /// Throws 25001 unless the statement is a transaction of its own.
-    void checkAlone(String tag) {
+    public void checkAlone(String tag) {
         if (block.isOpen() || (isInImplicitBlock && !isInside())) {
             throw new SqlException(
                     SqlState.ACTIVE_SQL_TRANSACTION,

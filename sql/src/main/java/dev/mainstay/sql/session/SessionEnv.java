@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The session's implementation of [Env], through which SQL functions reach it.
-final class SessionEnv implements Env {
+public final class SessionEnv implements Env {
 
     private final SessionContext context;
     private final SearchPath path;
@@ -91,12 +91,12 @@ final class SessionEnv implements Env {
         }
     }
 
-    @Nullable QueryCatalog query() {
+    public @Nullable QueryCatalog query() {
         return query;
     }
 
     /// Shows the DDL of a function that has returned to the rest of the query that called it.
-    void followCall() {
+    public void followCall() {
         if (query != null && query.current().equals(view) && query.isBehind()) {
             query.resume();
             view = query.current();
@@ -107,7 +107,7 @@ final class SessionEnv implements Env {
         return events;
     }
 
-    void noteAssignment() {
+    public void noteAssignment() {
         events++;
         assignments++;
     }
@@ -148,14 +148,14 @@ final class SessionEnv implements Env {
     }
 
     /// Drops the cached catalog, because the catalog or the search path has changed.
-    void forgetCatalog() {
+    public void forgetCatalog() {
         events++;
         view = null;
     }
 
     /// Keeps the catalog's definitions, and resolves its search path for the role and the settings
     /// of the moment. A function thus stays with the catalog of an open query that has called it.
-    void renewSearchPath() {
+    public void renewSearchPath() {
         var known = view;
         forgetCatalog();
         if (known != null && known.definitions() instanceof CatalogSnapshot snapshot) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Cancels and terminates sessions on any member, under PostgreSQL's permission rules. The caller's
 /// node checks the permission, and the target's node trusts it.
-final class SessionSignals implements BackendSignals {
+public final class SessionSignals implements BackendSignals {
 
     /// The role `pg_signal_backend`.
     private static final int SIGNAL_BACKEND = 4200;
@@ -111,7 +111,7 @@ final class SessionSignals implements BackendSignals {
     }
 
     /// Executes a request from [#send]. Returns one row if the session was found.
-    static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
+    public static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
         var words = question.split(" ", -1);
         if (words.length != 2 || !words[1].matches("[0-9]{1,10}")) {
             return List.of();

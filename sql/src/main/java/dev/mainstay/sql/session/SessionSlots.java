@@ -7,10 +7,10 @@ import dev.mainstay.sql.decode.SlotChanges;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
-import dev.mainstay.sql.txn.Feature;
-import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.nio.charset.StandardCharsets;
@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 /// The replication slots as one session uses them. The session holds the [SlotLock] of a slot while
 /// it reads or changes the slot, and those of its temporary slots until it drops them. Belongs to
 /// the session's thread; any thread may call [#activeNames].
-final class SessionSlots implements ReplicationSlots {
+public final class SessionSlots implements ReplicationSlots {
 
     /// The request with which a member asks for the slots that sessions use.
-    static final String REQUEST = "active slots";
+    public static final String REQUEST = "active slots";
 
     /// How long to wait for a slot that is in use. Its last client may have left a moment ago.
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -64,7 +64,7 @@ final class SessionSlots implements ReplicationSlots {
     }
 
     /// Returns a row for each slot that a session of this node uses.
-    static List<Map<String, @Nullable Object>> activeRows(Sessions sessions) {
+    public static List<Map<String, @Nullable Object>> activeRows(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
             session.activeSlots()

@@ -13,8 +13,8 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.ObjectNames;
+import dev.mainstay.statemachine.Feature;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The session's identity (session user, current role) and the settings that are computed or have
 /// side effects. Implements [Backend] for SQL functions.
-final class SessionState implements Backend, SessionSettings.Session {
+public final class SessionState implements Backend, SessionSettings.Session {
 
     private static final String NONE = "none";
     private static final int READ_ALL_SETTINGS = 3374;
@@ -159,7 +159,7 @@ final class SessionState implements Backend, SessionSettings.Session {
     }
 
     /// Overrides the current role, or ends the override with 0. Returns the previous override.
-    int overrideRole(int role) {
+    public int overrideRole(int role) {
         int before = roleOverride;
         roleOverride = role;
         return before;
@@ -258,7 +258,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     /// Returns a setting as SHOW prints it, or null if no setting has this name. Throws 42501 if
     /// the current role may not read the setting.
-    @Nullable String show(String name) {
+    public @Nullable String show(String name) {
         var setting = SettingList.find(name);
         if (setting != null && !canRead(setting.name())) {
             throw denied(
@@ -420,7 +420,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     /// Restores a role that the session had earlier, without a permission check; null restores the
     /// initial one.
-    void restoreRole(@Nullable String role, boolean isLocal) {
+    public void restoreRole(@Nullable String role, boolean isLocal) {
         isRestoring = true;
         try {
             context.settings.set("role", role, isLocal);

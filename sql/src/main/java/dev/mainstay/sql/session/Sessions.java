@@ -7,10 +7,11 @@ import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
+import dev.mainstay.sql.session.notify.NotificationBroadcast;
 import dev.mainstay.sql.setting.SettingRules;
-import dev.mainstay.sql.txn.Feature;
-import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.statemachine.Feature;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,12 +52,12 @@ public final class Sessions implements Backends, AutoCloseable {
     private final long startMicros = SessionClock.micros();
     private final NodeStatistics statistics = new NodeStatistics();
     private final LoadHistory load = new LoadHistory(statistics);
-    final StatementTimes statements = new StatementTimes();
+    public final StatementTimes statements = new StatementTimes();
 
     /// The status of this node's subscription workers, by process id.
-    final Map<Integer, SubscriptionStatus> subscriptions = new ConcurrentHashMap<>();
+    public final Map<Integer, SubscriptionStatus> subscriptions = new ConcurrentHashMap<>();
 
-    private final LsnTimeline written = new LsnTimeline();
+    private final LsnSamples written = new LsnSamples();
     final SnapshotEviction eviction = new SnapshotEviction();
     final AnnouncedSwaps swaps = new AnnouncedSwaps();
 
@@ -111,7 +112,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return open(login, client, ConnectionSlots.Kind.REPLICATION);
     }
 
-    Session open(Login login, SessionClient client, ConnectionSlots.Kind kind) {
+    public Session open(Login login, SessionClient client, ConnectionSlots.Kind kind) {
         var now = currentCatalog();
         int role = login.role() != 0 ? login.role() : roleOf(login.user(), now);
         int oid = now.requireDatabase(login.database()).oid();
@@ -214,7 +215,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return new SessionCatalog(catalog).newest(transactions, databaseOid, Recency.STRICT);
     }
 
-    TransactionManager transactions() {
+    public TransactionManager transactions() {
         return transactions;
     }
 
@@ -226,7 +227,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return catalog;
     }
 
-    DatabaseCounters counters(int databaseOid) {
+    public DatabaseCounters counters(int databaseOid) {
         return statistics.of(databaseOid);
     }
 
@@ -306,7 +307,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// Only for the thread of [#runWatchdog].
-    LsnTimeline written() {
+    LsnSamples written() {
         return written;
     }
 
@@ -343,16 +344,16 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// Returns the open sessions.
-    Collection<Session> open() {
+    public Collection<Session> open() {
         return open.values();
     }
 
-    List<Session> connectedTo(int databaseOid) {
+    public List<Session> connectedTo(int databaseOid) {
         return open.values().stream().filter(one -> one.databaseOid() == databaseOid).toList();
     }
 
     /// Returns the total times of a database's sessions, open and closed.
-    SessionActivity.Times times(int databaseOid) {
+    public SessionActivity.Times times(int databaseOid) {
         var times = counters(databaseOid).pastTimes();
         connectedTo(databaseOid).forEach(session -> session.addTo(times));
         return times;

@@ -6,14 +6,14 @@ import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /// The session's [RetryLog]. It records only between [#begin] and [#forbid].
-final class StatementAttempt implements RetryLog {
+public final class StatementAttempt implements RetryLog {
 
     private SequencedMap<Object, Runnable> saved = new LinkedHashMap<>();
     private boolean canRetry;
     private long number;
 
     /// Begins an attempt of a statement that is a whole transaction.
-    void begin() {
+    public void begin() {
         forbid();
         canRetry = true;
         number++;
@@ -24,7 +24,7 @@ final class StatementAttempt implements RetryLog {
         return number;
     }
 
-    boolean canRetry() {
+    public boolean canRetry() {
         return canRetry;
     }
 

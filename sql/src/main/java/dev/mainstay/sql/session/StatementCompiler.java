@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns parsed statements into [CompiledStatement]s: plans them through the [Engine], locks their
 /// tables, and plans them again when the catalog has changed.
-final class StatementCompiler {
+public final class StatementCompiler {
 
     private static final Pattern PARAMETER = Pattern.compile("\\$\\d");
 
@@ -41,12 +41,12 @@ final class StatementCompiler {
     }
 
     /// Compiles a statement. Begins a statement in the transaction if it needs the catalog.
-    CompiledStatement compile(StatementSource source, List<Integer> types) {
+    public CompiledStatement compile(StatementSource source, List<Integer> types) {
         return compile(source, types, null);
     }
 
     /// @param variables the variables of the enclosing function, or null
-    CompiledStatement compile(
+    public CompiledStatement compile(
             StatementSource source, List<Integer> types, @Nullable VariableResolver variables) {
         var planned = planned(source.statement());
         while (planned != null) {
@@ -198,7 +198,7 @@ final class StatementCompiler {
 
     /// Returns the statement compiled for the current catalog. Its result columns must not change,
     /// because the client already knows them.
-    CompiledStatement refresh(CompiledStatement known) {
+    public CompiledStatement refresh(CompiledStatement known) {
         var prepared = known.prepared();
         if (prepared == null) {
             return compile(known.source(), known.types(), known.variables());
@@ -217,7 +217,7 @@ final class StatementCompiler {
 
     /// Begins a statement in the transaction. Returns `known` if its plan is still valid, else
     /// null.
-    @Nullable CompiledStatement current(CompiledStatement known) {
+    public @Nullable CompiledStatement current(CompiledStatement known) {
         var prepared = known.prepared();
         if (prepared == null) {
             return null;
@@ -268,7 +268,7 @@ final class StatementCompiler {
         return ResultColumn.haveSameShape(old, now);
     }
 
-    static boolean isRun(ExplainStmt statement) {
+    public static boolean isRun(ExplainStmt statement) {
         return statement.options().stream()
                 .anyMatch(option ->
                         option.defname().equals("analyze")

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The data of `pg_stat_statements` on this node, by database, user and query id. Thread-safe:
 /// everything is guarded by `this`.
-final class StatementTimes {
+public final class StatementTimes {
 
     private static final int KINDS_MAX = 5_000;
     private static final int TEXT_CHARACTERS_MAX = 100_000;
@@ -82,7 +82,7 @@ final class StatementTimes {
 
     /// Returns the rows with shortened query texts, so that they fit into one message to another
     /// member.
-    List<Map<String, @Nullable Object>> shortRows() {
+    public List<Map<String, @Nullable Object>> shortRows() {
         var rows = rows();
         for (var row : rows) {
             if (row.get("query") instanceof String text
@@ -95,7 +95,7 @@ final class StatementTimes {
         return rows;
     }
 
-    synchronized List<Map<String, @Nullable Object>> rows() {
+    public synchronized List<Map<String, @Nullable Object>> rows() {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         all.forEach((whose, sums) -> {
             var row = new HashMap<String, @Nullable Object>();

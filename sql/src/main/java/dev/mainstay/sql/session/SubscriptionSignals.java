@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reaches the workers of subscriptions from a session on any member. They run on the leader.
-final class SubscriptionSignals implements SubscriptionWorkers {
+public final class SubscriptionSignals implements SubscriptionWorkers {
     private static final String STATUS = "pg_stat_subscription";
     private static final String STOP = "stop subscription ";
 
@@ -44,12 +44,12 @@ final class SubscriptionSignals implements SubscriptionWorkers {
                 .toList();
     }
 
-    static boolean isRequest(String question) {
+    public static boolean isRequest(String question) {
         return question.equals(STATUS) || question.startsWith(STOP);
     }
 
     /// Executes a request about this node's workers.
-    static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
+    public static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         sessions.subscriptions.forEach((processId, status) -> {
             if (question.equals(STOP + status.subscription())) {

@@ -18,7 +18,7 @@ public final class SubscriptionStatus {
     private volatile long endLsn;
     private volatile long endMicros;
 
-    SubscriptionStatus(int subscription, int processId) {
+    public SubscriptionStatus(int subscription, int processId) {
         this.subscription = subscription;
         this.processId = processId;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Rows are fetched in batches, which have the sizes of PostgreSQL's `exec_for_query`. A loop that
 /// exits early shows these sizes by the rows that it has locked, and by the side effects and errors
 /// of its query.
-final class SuspendedQuery implements Rows {
+public final class SuspendedQuery implements Rows {
 
     private static final int FIRST_BATCH = 10;
     private static final int BATCH = 50;
@@ -22,7 +22,7 @@ final class SuspendedQuery implements Rows {
     private final boolean readsAhead;
 
     /// The rows that were read ahead; null if there are none.
-    private @Nullable StoredRows ahead;
+    private @Nullable MaterializedRows ahead;
 
     private boolean hasBegun;
     private boolean isOver;
@@ -30,7 +30,7 @@ final class SuspendedQuery implements Rows {
     /// Registers the query in [SessionContext#loops] until it is closed.
     ///
     /// @param readsAhead false to fetch one row at a time
-    SuspendedQuery(Rows source, SessionContext context, boolean readsAhead) {
+    public SuspendedQuery(Rows source, SessionContext context, boolean readsAhead) {
         this.source = source;
         this.context = context;
         this.readsAhead = readsAhead;
@@ -38,7 +38,7 @@ final class SuspendedQuery implements Rows {
     }
 
     /// Reads all remaining rows, because the procedure is about to end its transaction.
-    void readAll() {
+    public void readAll() {
         readAhead(Long.MAX_VALUE);
         source.close();
     }
@@ -55,8 +55,8 @@ final class SuspendedQuery implements Rows {
         return batch.next();
     }
 
-    private StoredRows readAhead(long count) {
-        var rows = ahead == null ? new StoredRows(HEAP_BYTES) : ahead;
+    private MaterializedRows readAhead(long count) {
+        var rows = ahead == null ? new MaterializedRows(HEAP_BYTES) : ahead;
         ahead = rows;
         for (long i = 0; i < count && !isOver; i++) {
             var row = source.next();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The statements that create a table from a query: CREATE TABLE AS, with a SELECT or an EXECUTE,
 /// and SELECT INTO.
-final class TableFromQuery {
+public final class TableFromQuery {
 
     private TableFromQuery() {}
 
@@ -26,7 +26,7 @@ final class TableFromQuery {
     }
 
     /// Rewrites SELECT INTO as CREATE TABLE AS.
-    static StatementSource definition(StatementSource source) {
+    public static StatementSource definition(StatementSource source) {
         if (!(source.statement() instanceof SelectStmt select) || select.into() == null) {
             return source;
         }
@@ -38,7 +38,8 @@ final class TableFromQuery {
     }
 
     /// Returns CREATE TABLE AS EXECUTE with the prepared statement in place of EXECUTE.
-    static CompiledStatement of(TableStmt.CreateTableAsStmt create, CompiledStatement prepared) {
+    public static CompiledStatement of(
+            TableStmt.CreateTableAsStmt create, CompiledStatement prepared) {
         var source = prepared.source();
         var whole =
                 new TableStmt.CreateTableAsStmt(

@@ -16,7 +16,7 @@ import java.util.List;
 
 /// Operations on a session's temporary schema: ON COMMIT actions, cleanup, and the test of what a
 /// standby may do.
-final class TemporarySchema {
+public final class TemporarySchema {
 
     private static final String PREFIX = "pg_temp_";
 
@@ -24,7 +24,7 @@ final class TemporarySchema {
 
     /// Whether a statement creates or changes only temporary relations, so that a session on a
     /// standby may run it.
-    static boolean changesOnlyTemporary(SessionContext context, Statement statement) {
+    public static boolean changesOnlyTemporary(SessionContext context, Statement statement) {
         return switch (statement) {
             case TableStmt.CreateStmt create -> isTemporary(create.relation());
             case TableStmt.CreateTableAsStmt create -> isTemporary(create.into().rel());
@@ -107,7 +107,7 @@ final class TemporarySchema {
     }
 
     /// Drops the session's temporary schema in the current transaction, without notices.
-    static void drop(SessionContext context) {
+    public static void drop(SessionContext context) {
         int oid = context.catalog.temporaryNamespace();
         if (oid == 0) {
             return;

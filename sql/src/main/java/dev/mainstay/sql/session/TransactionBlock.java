@@ -6,11 +6,11 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.IdempotentAttempt;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.ReadProof;
-import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.SessionAsyncCommits;
-import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// The transaction state of a session, like the block states of PostgreSQL's `xact.c`: implicit, or
 /// a block between BEGIN and its end. The underlying [Transaction] begins only with the first
 /// statement that needs it.
-final class TransactionBlock {
+public final class TransactionBlock {
 
-    enum State {
+    public enum State {
         IDLE('I'),
         /// The transaction ends with its simple Query or at the next Sync.
         IMPLICIT('I'),
@@ -42,7 +42,7 @@ final class TransactionBlock {
 
     /// The modes that BEGIN and SET TRANSACTION choose. `isolation` is PostgreSQL's name of the
     /// level.
-    record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
+    public record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
 
     private final TransactionManager transactions;
     private final SessionSettings settings;
@@ -96,11 +96,11 @@ final class TransactionBlock {
         readMode = new ReadMode(settings);
     }
 
-    State state() {
+    public State state() {
         return state;
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return state == State.OPEN;
     }
 
@@ -109,7 +109,7 @@ final class TransactionBlock {
         return startMicros;
     }
 
-    Modes modes() {
+    public Modes modes() {
         return state == State.IDLE ? defaults() : modes;
     }
 
@@ -120,7 +120,7 @@ final class TransactionBlock {
                 settings.getCached("default_transaction_deferrable").equals("on"));
     }
 
-    boolean isStandby() {
+    public boolean isStandby() {
         return role.isStandby();
     }
 
@@ -129,7 +129,7 @@ final class TransactionBlock {
     }
 
     /// Begins an implicit transaction if there is none.
-    void start(long nowMicros) {
+    public void start(long nowMicros) {
         if (state == State.IDLE) {
             settings.begin();
             isLocal = isStandby();
@@ -143,7 +143,7 @@ final class TransactionBlock {
     }
 
     /// Executes BEGIN. The work of the implicit transaction becomes part of the block.
-    void open() {
+    public void open() {
         state = State.OPEN;
     }
 
@@ -200,7 +200,7 @@ final class TransactionBlock {
     }
 
     /// Records that a query has run, which fixes the transaction's modes.
-    void markUsed() {
+    public void markUsed() {
         isUsed = true;
         hasSnapshot = true;
     }
@@ -210,12 +210,12 @@ final class TransactionBlock {
         hasSnapshot = true;
     }
 
-    boolean isSnapshotKept() {
+    public boolean isSnapshotKept() {
         return level() != Isolation.READ_COMMITTED;
     }
 
     /// Whether later statements will use the current snapshot.
-    boolean isSnapshotFixed() {
+    public boolean isSnapshotFixed() {
         return hasSnapshot && level() != Isolation.READ_COMMITTED;
     }
 
@@ -242,7 +242,7 @@ final class TransactionBlock {
     }
 
     /// Returns the transaction, or null if it has not begun. Any thread.
-    @Nullable Transaction begun() {
+    public @Nullable Transaction begun() {
         return transaction;
     }
 
@@ -254,7 +254,7 @@ final class TransactionBlock {
         };
     }
 
-    void setIsolation(String isolation) {
+    public void setIsolation(String isolation) {
         if (!isolation.equals(modes.isolation())) {
             checkUnused("SET TRANSACTION ISOLATION LEVEL must be called before any query");
             if (!savepoints.isEmpty()) {
@@ -283,7 +283,7 @@ final class TransactionBlock {
     }
 
     /// Executes SET TRANSACTION SNAPSHOT.
-    void importSnapshot(String name) {
+    public void importSnapshot(String name) {
         checkUnused("SET TRANSACTION SNAPSHOT must be called before any query");
         if (level() == Isolation.READ_COMMITTED) {
             throw new SqlException(
@@ -336,7 +336,7 @@ final class TransactionBlock {
 
     /// Throws 25006 in a read-only transaction, and 40001 if the session has become a standby since
     /// the transaction began.
-    void checkWritable(String tag) {
+    public void checkWritable(String tag) {
         if (modes.isReadOnly()) {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION,
@@ -352,7 +352,7 @@ final class TransactionBlock {
     }
 
     /// Throws 25006 if the session is a standby.
-    void checkNotStandby(String tag) {
+    public void checkNotStandby(String tag) {
         if (isStandby()) {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION,
@@ -360,13 +360,13 @@ final class TransactionBlock {
         }
     }
 
-    void savepoint(String name, long portals, Runnable undo) {
+    public void savepoint(String name, long portals, Runnable undo) {
         settings.savepoint(savepoints.size());
         savepoints.add(
                 new Savepoint(name, transaction().mark(), advisory.mark(), portals, modes, undo));
     }
 
-    void release(String name) {
+    public void release(String name) {
         int index = find(name);
         modes = savepoints.get(index).modes();
         transaction().release(savepoints.get(index).mark());
@@ -375,7 +375,7 @@ final class TransactionBlock {
 
     /// Executes ROLLBACK TO. Returns the number of portals at the savepoint; the caller closes
     /// later ones.
-    long rollbackTo(String name) {
+    public long rollbackTo(String name) {
         int index = find(name);
         while (savepoints.size() > index + 1) {
             savepoints.removeLast();
@@ -477,7 +477,7 @@ final class TransactionBlock {
     }
 
     /// Gives a transaction that has just started the modes of the previous one, for AND CHAIN.
-    void chain(Modes before, boolean isBlock) {
+    public void chain(Modes before, boolean isBlock) {
         modes = before;
         state = isBlock ? State.OPEN : state;
     }

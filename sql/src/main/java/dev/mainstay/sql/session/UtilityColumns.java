@@ -8,14 +8,14 @@ import dev.mainstay.sql.type.Types;
 import java.util.List;
 
 /// The result columns of EXPLAIN, SHOW and WAIT, which a client may ask for before they run.
-final class UtilityColumns {
+public final class UtilityColumns {
 
-    static final List<ResultColumn> WAIT =
+    public static final List<ResultColumn> WAIT =
             List.of(new ResultColumn("status", Types.get(Oids.TEXT)));
 
     private UtilityColumns() {}
 
-    static List<ResultColumn> of(ExplainStmt statement) {
+    public static List<ResultColumn> of(ExplainStmt statement) {
         var text = Types.get(Oids.TEXT);
         var type =
                 switch (format(statement)) {
@@ -37,7 +37,7 @@ final class UtilityColumns {
         return "text";
     }
 
-    static List<ResultColumn> of(VariableShowStmt show) {
+    public static List<ResultColumn> of(VariableShowStmt show) {
         var text = Types.get(Oids.TEXT);
         if (show.name().equals("all")) {
             return List.of(

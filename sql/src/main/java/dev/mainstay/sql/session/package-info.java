@@ -1,34 +1,30 @@
-/// SQL sessions: settings, transaction blocks, prepared statements, portals and utility statements.
-/// The package knows no network; results go to a [SessionClient]. A session belongs to one thread,
-/// and other threads only cancel, terminate or inspect it. Start at [Session], then read
-/// [PortalRunner] and [StatementDispatcher].
+/// SQL sessions: settings, transaction blocks, prepared statements and portals. The package knows
+/// no network; results go to a [SessionClient]. A session belongs to one thread, and other threads
+/// only cancel, terminate or inspect it. Start at [Session], then read [PortalRunner] and
+/// `command.StatementDispatcher`.
 ///
-/// - Entry points: [Sessions], [ConnectionSlots], [Session], [SessionClient], [Login], and
-///   [Engine], the seam to the parser, planner and executor.
-/// - The path of a statement: [StatementSource], [StatementCompiler], [TableFromQuery],
-///   [CompiledStatement], [NamedStatements], [Portal], [Portals], [PortalRunner], [OpenQuery],
-///   [QueryCatalog], [PortalRows], [CursorMove], [StoredRows], [StatementDispatcher],
-///   [RunningStatement], [CommandTag], [FunctionCallMessage].
-/// - Utility statements: the classes named `…Command` and `…Commands`, [EmptyTableLoad],
-///   [AlterNode].
-/// - Session state: [SessionContext], [SessionState], [SessionEnv], [SeededRandom], [SessionRole],
-///   [InitialSettings], [SearchPath], [StatementCatalog], [ReadMode], [SessionAsOf],
-///   [TemporarySchema], [HeldAdvisoryLocks], [StatementNames], [SessionLargeObjects],
-///   [SessionCursorPositions].
-/// - Transactions: [TransactionBlock], [Savepoint], [SessionPhases], [CommitWait],
-///   [LostCommitReport], [StatementAttempt], [AnnouncedSwaps], [LoadedKeySignals].
-/// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],
-///   [BodyLocations].
-/// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],
-///   [NotificationQueue].
-/// - Replication: [ReplicationCommands], [SessionSlots].
-/// - Subscriptions: [SubscriptionSession], [SubscriptionChanges], [SubscriptionClient],
-///   [SubscriptionStatus], [SubscriptionSignals].
-/// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
-///   [SnapshotEviction], [LsnTimeline].
-/// - Monitoring: [SessionViews], [OpenSnapshots], [ProgressViews], [LockView], [JobView],
-///   [SessionActivity], [StatementTimes], [DatabaseCounters], [CopyProgress], [MemberRows],
-///   [AuditedChange].
+/// - Entry points: [Sessions], [ConnectionSlots], [Session], [SessionClient], [Login],
+///   [StatementDescription], [ResultColumn], [BoundArguments], [FunctionCallMessage],
+///   [ReplicationCommands].
+/// - Seams to the packages above: [Engine] for the parser, planner, executor and views, and
+///   [Dispatcher] for starting a statement.
+/// - Compiling a statement: [StatementSource], [StatementCompiler], [TableFromQuery],
+///   [UtilityColumns], [CompiledStatement], [NamedStatements].
+/// - Running a statement: [Portal], [Portals], [PortalRunner], [PortalRows], [MaterializedRows],
+///   [OpenQuery], [SuspendedQuery], [QueryCatalog], [RunningStatement], [CommandTag].
+/// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionClock], [SeededRandom],
+///   [SessionRole], [InitialSettings], [SearchPath], [StatementCatalog], [SessionNames],
+///   [StatementNames], [ReadMode], [SessionAsOf], [TemporarySchema].
+/// - What built-in functions ask of a session: [HeldAdvisoryLocks], [ListenState],
+///   [SessionLargeObjects], [SessionCursorPositions], [SessionSlots], [AlterNode].
+/// - Transactions: [TransactionBlock], [Savepoint], [CommitWait], [LostCommitReport],
+///   [StatementAttempt], [AnnouncedSwaps].
+/// - Interrupts: [Cancellation], [InterruptScope], [SessionWatchdog], [SnapshotEviction],
+///   [LsnSamples].
+/// - Requests to other members: [MemberRows], [SessionSignals], [SubscriptionSignals],
+///   [LoadedKeySignals], [OpenSnapshots].
+/// - What sessions record for monitoring: [SessionActivity], [StatementTimes], [DatabaseCounters],
+///   [NodeStatistics], [LoadHistory], [SubscriptionStatus], [AuditedChange].
 @NullMarked
 package dev.mainstay.sql.session;
 

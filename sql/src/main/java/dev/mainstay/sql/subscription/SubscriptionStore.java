@@ -1,9 +1,9 @@
 package dev.mainstay.sql.subscription;
 
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -67,7 +67,7 @@ public final class SubscriptionStore {
         return origin(transaction.get(key(ORIGIN)));
     }
 
-    private static Origin origin(@Nullable StoredRow row) {
+    private static Origin origin(@Nullable StoredValue row) {
         var from = fields(row);
         return from == null ? new Origin(0, 0) : new Origin(from.int64(), from.int64());
     }
@@ -106,7 +106,7 @@ public final class SubscriptionStore {
         return errors(transaction.get(key(ERRORS)));
     }
 
-    private static Errors errors(@Nullable StoredRow row) {
+    private static Errors errors(@Nullable StoredValue row) {
         var from = fields(row);
         return from == null
                 ? new Errors(0, 0, 0, "", 0)
@@ -156,7 +156,7 @@ public final class SubscriptionStore {
         List.of(ERRORS, ORIGIN, PUBLISHER, SKIP).forEach(kind -> transaction.delete(key(kind)));
     }
 
-    private @Nullable StoredRow lock(char kind) {
+    private @Nullable StoredValue lock(char kind) {
         var key = key(kind);
         transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         var row = transaction.getNewest(key);
@@ -172,7 +172,7 @@ public final class SubscriptionStore {
         transaction.put(key, value.toByteArray());
     }
 
-    private static @Nullable ByteSource fields(@Nullable StoredRow row) {
+    private static @Nullable ByteSource fields(@Nullable StoredValue row) {
         return row == null
                 ? null
                 : new ByteSource(Arrays.copyOfRange(row.value(), row.offset(), row.value().length));

@@ -5,7 +5,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -111,7 +111,7 @@ public final class EntryRecords {
     }
 
     /// Reads a row's record.
-    Listed read(byte[] rowKey, Function<byte[], @Nullable StoredRow> get) {
+    Listed read(byte[] rowKey, Function<byte[], @Nullable StoredValue> get) {
         var first = get.apply(key(rowKey, 0));
         if (first == null) {
             return Listed.NONE;

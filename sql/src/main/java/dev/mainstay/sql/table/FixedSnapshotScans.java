@@ -14,7 +14,7 @@ import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.KeyCursor;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +129,7 @@ final class FixedSnapshotScans {
         }
     }
 
-    static @Nullable Relation decode(byte[] key, @Nullable StoredRow row) {
+    static @Nullable Relation decode(byte[] key, @Nullable StoredValue row) {
         return row == null ? null : (Relation) CatalogCodec.decode(key, row.value(), row.offset());
     }
 

@@ -15,7 +15,7 @@ import dev.mainstay.sql.table.EventQueue.Action;
 import dev.mainstay.sql.table.EventQueue.Identity;
 import dev.mainstay.sql.table.EventQueue.Kind;
 import dev.mainstay.sql.txn.DeferredChecks;
-import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -11,7 +11,7 @@ import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.KeyCursor;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +143,7 @@ final class IndexScan implements Rows {
     /// and in the order of the index's plain columns. The plan's filter rechecks all conditions.
     /// Comparing the expressions too would lose the rows for which this session computes other
     /// values than their writers did.
-    private boolean standsFor(byte[] key, byte[] rowKey, StoredRow row) {
+    private boolean standsFor(byte[] key, byte[] rowKey, StoredValue row) {
         var format = source.format();
         if (!keys.hasPlainColumnsOf(
                 key,

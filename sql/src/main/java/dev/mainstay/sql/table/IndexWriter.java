@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

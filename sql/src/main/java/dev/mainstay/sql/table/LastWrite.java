@@ -4,10 +4,10 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.row.RowCodec;
-import dev.mainstay.sql.txn.Feature;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.RowId;
+import dev.mainstay.statemachine.Feature;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -23,7 +23,7 @@ final class LastWrite {
     private final Transaction transaction;
     private boolean storesXmin;
     private byte[] key = {};
-    private StoredRow row = new StoredRow(key, 0, 0);
+    private StoredValue row = new StoredValue(key, 0, 0);
 
     /// Whether PostgreSQL would leave the transaction's id in the row's `xmax`.
     private boolean hasXmax;
@@ -92,7 +92,7 @@ final class LastWrite {
                         ? RowCodec.withXmin(encoded, nextRevision())
                         : encoded;
         key = rowKey;
-        row = new StoredRow(value, 0, 0);
+        row = new StoredValue(value, 0, 0);
         hasXmax = false;
         return value;
     }
@@ -102,7 +102,7 @@ final class LastWrite {
         hasXmax = true;
     }
 
-    void deleted(byte[] rowKey, StoredRow version) {
+    void deleted(byte[] rowKey, StoredValue version) {
         key = rowKey;
         row = version;
         hasXmax = true;

@@ -5,7 +5,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.Recheck;
-import dev.mainstay.sql.txn.RowLockMode;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.NewerIndexes;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.function.Supplier;
@@ -34,7 +34,7 @@ public final class OwnRewrites {
         // The DDL may run under a snapshot of its own, so the active view is not enough.
         var snapshot = transaction.snapshots().oldestView();
         var key = transaction.descriptorKey(table.oid());
-        var seen = FixedSnapshotScans.decode(key, StoredRow.of(snapshot.record(key)));
+        var seen = FixedSnapshotScans.decode(key, StoredValue.of(snapshot.record(key)));
         try (var newest = transaction.store().open()) {
             if (seen != null && seen.storage() == table.storage()) {
                 return NewerIndexes.differ(snapshot, newest, from, IndexKeys.endOfPrefix(from));

@@ -10,9 +10,9 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
@@ -209,7 +209,7 @@ final class ParentCheck {
     }
 
     private static byte[] owner(
-            TableLayout parent, IndexKeys index, byte[] entry, StoredRow found) {
+            TableLayout parent, IndexKeys index, byte[] entry, StoredValue found) {
         return index.index().holdsRows()
                 ? entry
                 : IndexKeys.rowKey(parent.table().storage(), entry, found.value(), found.offset());
@@ -366,7 +366,7 @@ final class ParentCheck {
     }
 
     private boolean hasEntry(
-            TableLayout parent, IndexKeys index, byte[] entry, byte[] row, StoredRow seen) {
+            TableLayout parent, IndexKeys index, byte[] entry, byte[] row, StoredValue seen) {
         var transaction = execution.transaction();
         var columns = index.index().parts().stream().map(part -> part.column()).toList();
         @Nullable Object[] values =

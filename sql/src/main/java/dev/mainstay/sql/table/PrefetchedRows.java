@@ -1,8 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.ValueSize;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayDeque;

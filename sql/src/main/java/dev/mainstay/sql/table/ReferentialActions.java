@@ -12,9 +12,9 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Collator;
 import java.util.Arrays;
@@ -32,7 +32,7 @@ final class ReferentialActions {
     private final ForeignKeyChecks keys;
 
     /// A row that refers to the key.
-    record Child(byte[] key, StoredRow stored, @Nullable Object[] row) {}
+    record Child(byte[] key, StoredValue stored, @Nullable Object[] row) {}
 
     ReferentialActions(Execution execution, ForeignKeyChecks keys) {
         this.execution = execution;
@@ -347,7 +347,7 @@ final class ReferentialActions {
                 && packed[1] instanceof byte[] value
                 && packed[2] instanceof Integer offset
                 && packed[3] instanceof Long revision) {
-            var stored = new StoredRow(value, offset, revision);
+            var stored = new StoredValue(value, offset, revision);
             return new Child(key, stored, decode(layout, key, value, offset));
         }
         throw new AssertionError("not a child");

@@ -8,12 +8,12 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.NewestRows;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.RowMoves;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -58,7 +58,7 @@ final class RowLock implements AutoCloseable {
     private LockResult found = LockResult.UNCHANGED;
 
     private byte[] key = {};
-    private @Nullable StoredRow newest;
+    private @Nullable StoredValue newest;
     private RowLockMode taken = RowLockMode.KEY_SHARE;
 
     RowLock(
@@ -213,7 +213,7 @@ final class RowLock implements AutoCloseable {
 
     /// Returns whether a newer version has the same unique keys. FOR KEY SHARE does not conflict
     /// with such an update and returns the snapshot's version, as in PostgreSQL.
-    private boolean hasSameKeys(StoredRow now) {
+    private boolean hasSameKeys(StoredValue now) {
         var read = transaction.get(key);
         return read != null && layout.hasSameKeys(decoded(read), decoded(now));
     }
@@ -258,7 +258,7 @@ final class RowLock implements AutoCloseable {
     }
 
     /// Returns the version that was locked last.
-    StoredRow lockedVersion() {
+    StoredValue lockedVersion() {
         return Objects.requireNonNull(newest, "no row is locked");
     }
 
@@ -267,7 +267,7 @@ final class RowLock implements AutoCloseable {
         return decoded(lockedVersion());
     }
 
-    private @Nullable Object[] decoded(StoredRow row) {
+    private @Nullable Object[] decoded(StoredValue row) {
         return layout.decode(key, row.value(), row.offset(), transaction);
     }
 

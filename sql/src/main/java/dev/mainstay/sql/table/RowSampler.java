@@ -7,7 +7,7 @@ import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;

@@ -8,12 +8,12 @@ import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.row.RowFormat;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.KeyCursor;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.RowId;
+import dev.mainstay.statemachine.Feature;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ final class ScanProjection {
                 : of(row.key(), row.value(), row.valueOffset(), row.revision());
     }
 
-    @Nullable Object[] of(byte[] key, StoredRow row) {
+    @Nullable Object[] of(byte[] key, StoredValue row) {
         return of(key, row.value(), row.offset(), row.revision());
     }
 

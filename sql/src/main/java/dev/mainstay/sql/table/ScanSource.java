@@ -11,7 +11,7 @@ import dev.mainstay.sql.txn.CommittedCursor;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.PastState;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -138,7 +138,7 @@ final class ScanSource {
         return Objects.requireNonNull(transaction, "a parallel scan has no transaction");
     }
 
-    @Nullable StoredRow get(byte[] key) {
+    @Nullable StoredValue get(byte[] key) {
         var row = past == null ? transaction().get(key) : past.get(key);
         return showsOnlyOwnRows && row != null && row.revision() != 0 ? null : row;
     }

@@ -2,9 +2,9 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.txn.Feature;
-import dev.mainstay.sql.txn.StoredRow;
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -109,7 +109,7 @@ final class StoredEntries {
 
     /// Returns whether a row is unchanged since an entry was written. The entry then counts even if
     /// this session would compute another one.
-    private boolean isNewerThanRow(byte[] entryKey, StoredRow row) {
+    private boolean isNewerThanRow(byte[] entryKey, StoredValue row) {
         var entry = transaction.getNewest(entryKey);
         return entry != null && row.revision() != 0 && entry.revision() >= row.revision();
     }

@@ -6,8 +6,8 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.service.TableSizes;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.stream.Stream;
 

@@ -3,9 +3,9 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LoadLocks;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.LockWait;
-import dev.mainstay.sql.txn.RowLockMode;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
 import java.util.List;

@@ -22,7 +22,8 @@
 /// - The index for the children of a key: [ForeignKeyIndex]. The values that an action sets:
 ///   [KeyAssignments].
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
-/// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads: [StorageRows].
+/// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads:
+///   [StorageTransfer].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For `amcheck`: [IndexCheck].

@@ -1,9 +1,13 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
-import dev.mainstay.sql.txn.ReplicatedStore.Effects;
-import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.SessionAsyncCommits;
+import dev.mainstay.sql.txn.store.SessionAsyncCommits.Author;
+import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.SpilledEffects;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;

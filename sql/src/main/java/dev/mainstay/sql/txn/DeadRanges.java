@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;

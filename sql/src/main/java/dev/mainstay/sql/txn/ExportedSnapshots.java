@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.SharedView;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,8 +2,11 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
-import dev.mainstay.sql.txn.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;

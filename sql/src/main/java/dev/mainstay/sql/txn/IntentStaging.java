@@ -1,7 +1,9 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.txn.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.CommitCommands;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.Command.Write;

@@ -2,7 +2,9 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import java.util.function.LongSupplier;
 
 /// Decides on the leader when the markers of [RowMoves] are deleted. A marker stays while a

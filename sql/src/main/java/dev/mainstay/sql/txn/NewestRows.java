@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.storage.AscendingLookup;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import org.jspecify.annotations.Nullable;

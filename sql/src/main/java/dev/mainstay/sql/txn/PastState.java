@@ -1,6 +1,8 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.History;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -84,8 +86,8 @@ public final class PastState implements AutoCloseable {
                 : DeadRanges.isPurged(view, prefix, revision);
     }
 
-    public @Nullable StoredRow get(byte[] key) {
-        return StoredRow.of(isNewest() ? view.record(key) : history.record(key, revision));
+    public @Nullable StoredValue get(byte[] key) {
+        return StoredValue.of(isNewest() ? view.record(key) : history.record(key, revision));
     }
 
     /// Returns whether the view itself shows this state, so that no history has to be read.

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;

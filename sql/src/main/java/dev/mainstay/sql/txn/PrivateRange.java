@@ -3,10 +3,12 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
-import dev.mainstay.statemachine.command.SortedRun;
+import dev.mainstay.statemachine.command.IngestRows;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -47,7 +49,7 @@ final class PrivateRange {
 
     private final Host host;
     private final ReplicatedStore store;
-    private final SortedRun.Builder tail = new SortedRun.Builder();
+    private final IngestRows.Builder tail = new IngestRows.Builder();
     private byte[] tailStart = NONE;
     private int tailCommand;
     private int tailDepth;
@@ -135,7 +137,7 @@ final class PrivateRange {
         return pipeline == null || pipeline.isYielding() ? host.runBytes / 3 : host.runBytes;
     }
 
-    private boolean isFull(SortedRun.Builder run, byte[] key, byte[] value, int bytesMax) {
+    private boolean isFull(IngestRows.Builder run, byte[] key, byte[] value, int bytesMax) {
         return run.count() == RUN_ROWS
                 || (run.count() > 0 && exceeds(run.bytes() + key.length + value.length, bytesMax));
     }
@@ -171,7 +173,7 @@ final class PrivateRange {
     void sendAll(Iterator<Write> writes) {
         // Commands in flight may overtake each other, so they must not share a key.
         awaitInFlight();
-        var run = new SortedRun.Builder();
+        var run = new IngestRows.Builder();
         var piece = new Piece();
         int runBytes = 0;
         while (writes.hasNext()) {
@@ -197,7 +199,7 @@ final class PrivateRange {
         piece.send();
     }
 
-    private void send(SortedRun run) {
+    private void send(IngestRows run) {
         if (Arrays.compareUnsigned(run.last().bytes(), highestSent) > 0) {
             highestSent = run.last().bytes();
         }

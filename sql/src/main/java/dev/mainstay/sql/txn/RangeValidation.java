@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.History;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.txn;
 
-/// When a statement must prove that its snapshot is as fresh as the session's [Recency] demands.
+/// When a statement must prove that its snapshot is as fresh as the session's `Recency` demands.
 /// The cheapest choice comes first.
 public enum ReadProof {
     /// Never: the statement depends on nothing that is stored.

@@ -4,6 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -122,7 +124,7 @@ public final class ReadSet {
     }
 
     /// Returns the revision of a stored record, or 0 for null.
-    static long revision(byte @Nullable [] record) {
+    public static long revision(byte @Nullable [] record) {
         return record == null ? 0 : VersionRecords.modRevision(record);
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 

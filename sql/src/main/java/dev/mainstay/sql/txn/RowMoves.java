@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;

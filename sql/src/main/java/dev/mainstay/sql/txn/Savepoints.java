@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.owner.OwnedLocks;
 import java.util.ArrayList;
 import java.util.List;
 

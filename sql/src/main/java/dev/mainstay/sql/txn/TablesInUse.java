@@ -2,7 +2,12 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.txn.owner.OwnedLocks;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +49,7 @@ public final class TablesInUse {
     private final Map<Integer, ScannedStorage> scanned = new HashMap<>(0);
 
     /// @param isMaintained tests whether a version of the table's descriptor has the storage
-    private record ScannedStorage(int relation, Predicate<StoredRow> isMaintained) {}
+    private record ScannedStorage(int relation, Predicate<StoredValue> isMaintained) {}
 
     /// See [#adopted()].
     private Set<Integer> adopted = Set.of();
@@ -118,7 +123,7 @@ public final class TablesInUse {
         }
         isLockNewer = true;
         grants++;
-        if (mode >= TableLockMode.SHARE && !store.allows(Feature.FENCED_LOCKS)) {
+        if (mode >= TableLockMode.SHARE && !store.allows(Feature.LOCK_TERMS)) {
             renew(transaction.descriptorKey(relation));
         }
         return true;
@@ -135,7 +140,7 @@ public final class TablesInUse {
         locks.take(request, LockWait.BLOCK);
     }
 
-    /// Locks a table beyond the end of this transaction, until [SessionLocks#releaseTables].
+    /// Locks a table beyond the end of this transaction, until `SessionLocks.releaseTables`.
     ///
     /// @param timeoutMillis 0 for no limit
     public void lockForSession(int relation, int mode, long timeoutMillis) {
@@ -162,7 +167,7 @@ public final class TablesInUse {
         locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
     }
 
-    /// Has the leader renew a descriptor (see [DescriptorRenewals]), and keeps the new revision
+    /// Has the leader renew a descriptor (see `DescriptorRenewals`), and keeps the new revision
     /// from failing this transaction.
     private void renew(byte[] descriptor) {
         long before = ReadSet.revision(store.record(descriptor));
@@ -203,7 +208,7 @@ public final class TablesInUse {
     /// index. Otherwise they may have changed rows outside the ranges of the read set.
     ///
     /// @param isMaintained tests the newest descriptor of the table
-    public void expectStorage(int relation, int storage, Predicate<StoredRow> isMaintained) {
+    public void expectStorage(int relation, int storage, Predicate<StoredValue> isMaintained) {
         scanned.putIfAbsent(storage, new ScannedStorage(relation, isMaintained));
     }
 
@@ -213,7 +218,7 @@ public final class TablesInUse {
         for (var one : scanned.values()) {
             var key = transaction.descriptorKey(one.relation);
             var record = store.record(key);
-            var newest = StoredRow.of(record);
+            var newest = StoredValue.of(record);
             if (newest == null || !one.isMaintained.test(newest)) {
                 throw ReadSet.readsChanged();
             }

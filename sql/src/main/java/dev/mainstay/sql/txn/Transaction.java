@@ -6,6 +6,14 @@ import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.owner.LocalLockOwners;
+import dev.mainstay.sql.txn.owner.OwnedLocks;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -168,22 +176,22 @@ public final class Transaction {
         return command;
     }
 
-    public @Nullable StoredRow get(byte[] key) {
+    public @Nullable StoredValue get(byte[] key) {
         var now = snapshots.current();
         var visible = buffer.seenBy(key, now.command());
         if (visible != null) {
             reusedKeys.checkOwnWrite(key, now.view());
-            return visible.value() == null ? null : new StoredRow(visible.value(), 0, 0);
+            return visible.value() == null ? null : new StoredValue(visible.value(), 0, 0);
         }
         var ahead = privateRanges.view(key, now.command());
         if (ahead != null) {
-            return StoredRow.own(ahead.record(key));
+            return StoredValue.own(ahead.record(key));
         }
         var record = now.view().record(key);
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
             readSet.addRecord(key, record);
         }
-        return StoredRow.of(record);
+        return StoredValue.of(record);
     }
 
     /// Returns a value that this transaction has written and then replaced or deleted, or null.
@@ -193,8 +201,8 @@ public final class Transaction {
 
     /// Like [#get], but ignores own writes and adds nothing to the read set. For the catalog, which
     /// declares its dependencies itself.
-    public @Nullable StoredRow getCommitted(byte[] key) {
-        return StoredRow.of(snapshots.current().view().record(key));
+    public @Nullable StoredValue getCommitted(byte[] key) {
+        return StoredValue.of(snapshots.current().view().record(key));
     }
 
     /// Like an ascending [#scan], but ignores own writes and adds nothing to the read set.
@@ -206,20 +214,20 @@ public final class Transaction {
     /// Returns this transaction's latest write of a key, or else its newest committed version,
     /// regardless of the snapshot. For unique and foreign key checks, and for a row whose lock was
     /// waited for. The caller must hold the key's lock.
-    public @Nullable StoredRow getNewest(byte[] key) {
+    public @Nullable StoredValue getNewest(byte[] key) {
         return getNewest(key, null);
     }
 
-    public @Nullable StoredRow getNewest(byte[] key, @Nullable NewestRows rows) {
+    public @Nullable StoredValue getNewest(byte[] key, @Nullable NewestRows rows) {
         if (!privateRanges.prepareRead(key)) {
             return null;
         }
         var own = buffer.newest(key);
         if (own != null) {
-            return own.value() == null ? null : new StoredRow(own.value(), 0, 0);
+            return own.value() == null ? null : new StoredValue(own.value(), 0, 0);
         }
         var record = rows == null ? store.record(key) : rows.record(key);
-        return isPrivate(key) ? StoredRow.own(record) : StoredRow.of(record);
+        return isPrivate(key) ? StoredValue.own(record) : StoredValue.of(record);
     }
 
     /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.

@@ -2,8 +2,13 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
-import dev.mainstay.sql.txn.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.owner.Annulment;
+import dev.mainstay.sql.txn.owner.OwnedLocks;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
+import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.store.TransactionStatus;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.List;
 import java.util.function.Function;

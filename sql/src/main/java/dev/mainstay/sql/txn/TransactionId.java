@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import java.util.function.LongConsumer;
 
 /// The id of one transaction, assigned when it is first needed. Not thread-safe.

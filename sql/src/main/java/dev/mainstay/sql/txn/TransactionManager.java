@@ -1,6 +1,15 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.owner.LeaderLocks;
+import dev.mainstay.sql.txn.owner.LocalLockOwners;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.sql.txn.store.InternalCommits;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.SessionAsyncCommits;
+import dev.mainstay.sql.txn.store.TransactionStatus;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.store.SharedView;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
@@ -79,10 +80,10 @@ public final class TransactionSnapshots {
 
     /// Returns the version of a key that a revision of the current snapshot has overwritten, or
     /// null if the snapshot's history does not have it.
-    public @Nullable StoredRow overwritten(Key key, long revision) {
+    public @Nullable StoredValue overwritten(Key key, long revision) {
         var view = current().view();
         var version = view.hasHistory() ? view.history().ended(key, revision) : null;
-        return version == null ? null : new StoredRow(version.value(), 0, version.modRevision());
+        return version == null ? null : new StoredValue(version.value(), 0, version.modRevision());
     }
 
     /// Returns the committed state that the current statement sees. The caller must not close it.

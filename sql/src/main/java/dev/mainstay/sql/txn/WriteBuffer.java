@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// command that wrote it, and the nesting depth of function and trigger calls at the write.
 final class WriteBuffer {
 
-    /// The limit before [Feature#LARGE_TRANSACTIONS], when every member applies a transaction at
+    /// The limit before `Feature.LARGE_TRANSACTIONS`, when every member applies a transaction at
     /// once, in memory.
     private static final long LIMITED_BYTES_MAX = 64 << 20;
 

@@ -2,7 +2,12 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.owner.OwnedLocks;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -205,7 +210,7 @@ public final class WriterLocks {
 
     /// Returns a key's value in the snapshot of REPEATABLE READ or SERIALIZABLE. Returns null under
     /// READ COMMITTED, and for a key that this transaction has written.
-    public @Nullable StoredRow inFixedSnapshot(byte[] key) {
+    public @Nullable StoredValue inFixedSnapshot(byte[] key) {
         return hasFixedSnapshot() && !isOwn.test(key) ? transaction.getCommitted(key) : null;
     }
 

@@ -1,24 +1,21 @@
-/// Transactions over the replicated store. Start at [Transaction], then read [TransactionCommit]
-/// and [LeaderLocks].
+/// Transactions over the replicated store. Start at [Transaction], then read [TransactionCommit].
+/// The packages below this one have the store (`store`), the lock table (`lock`), and the lock
+/// owners of this node (`owner`).
 ///
-/// - Entry points: [TransactionManager] begins and commits transactions; [ReplicatedStore] is what
-///   the server or a test provides underneath; [Feature] gates new formats.
+/// - Entry points: [TransactionManager] begins and commits transactions, and [CurrentTransaction]
+///   supplies that of a session.
 /// - Reading: [TransactionSnapshots], [StatementSnapshot], [MergedCursor], [KeyCursor],
-///   [CommittedCursor], [StoredRow], [NewestRows], [Isolation], [Recency], [ReadProof],
-///   [LeaderSnapshots], [ExportedSnapshots], [SharedView], [ReplayControl], [SnapshotTooOld],
-///   [PastState], [PointInTime], [LargeObjectDescriptors], [NewerIndexes].
-/// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
+///   [CommittedCursor], [StoredValue], [NewestRows], [Isolation], [ReadProof], [LeaderSnapshots],
+///   [ExportedSnapshots], [SnapshotTooOld], [PastState], [PointInTime], [LargeObjectDescriptors],
+///   [NewerIndexes].
+/// - Writing: [WriteBuffer], [WriteCounts], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
-///   [SpilledEffects], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
-/// - Locks of a transaction or session: [OwnedLocks], [HeldLocks], [PendingLocks], [WriterLocks],
-///   [TablesInUse], [SessionLocks], [SlotLock], [LoadLocks], [LoadedKeys], [RowLockMode],
-///   [LockWait], [LeaderRetry].
-/// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
-///   lock table itself is in `txn.lock`.
-/// - Committing: [TransactionCommit], [RangeValidation], [CommitCommands], [IntentStaging],
-///   [InternalCommits], [IdempotentAttempts], [SyncStandbyRule].
-/// - Asynchronous commit: [AsyncCommits], [AsyncCommitWindow], [SessionAsyncCommits].
-/// - Ids: [TransactionId], [LocalTransactionIds], [TransactionStatus].
+///   [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
+/// - Which locks a transaction takes: [PendingLocks], [WriterLocks], [TablesInUse], [SlotLock],
+///   [LoadLocks].
+/// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],
+///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow].
+/// - Ids: [TransactionId], [LocalTransactionIds].
 @NullMarked
 package dev.mainstay.sql.txn;
 

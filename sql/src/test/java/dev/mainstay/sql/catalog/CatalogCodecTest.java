@@ -8,7 +8,7 @@ import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
-import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Feature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;

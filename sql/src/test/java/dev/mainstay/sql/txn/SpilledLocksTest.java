@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

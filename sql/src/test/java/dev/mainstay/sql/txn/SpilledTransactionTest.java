@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.statemachine.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ class SpilledTransactionTest {
         return new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
     }
 
-    private static @Nullable String text(@Nullable StoredRow row) {
+    private static @Nullable String text(@Nullable StoredValue row) {
         return row == null ? null : text(row.value(), row.offset());
     }
 

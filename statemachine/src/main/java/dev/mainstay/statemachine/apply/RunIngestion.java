@@ -1,7 +1,7 @@
 package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.command.Command.Ingest;
-import dev.mainstay.statemachine.command.SortedRun;
+import dev.mainstay.statemachine.command.IngestRows;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -52,7 +52,7 @@ final class RunIngestion {
         return isFolded[0];
     }
 
-    private static long displacedBytes(SortedRun run, Draft draft) {
+    private static long displacedBytes(IngestRows run, Draft draft) {
         var sum = new long[1];
         run.forEach(
                 (key, _) -> sum[0] += EntryBudget.bytes(Key.wrap(key), draft.get(Key.wrap(key))));
@@ -60,7 +60,7 @@ final class RunIngestion {
     }
 
     /// The stored records of a run that is written at `revision`.
-    private record Records(SortedRun run, long revision) implements SortedRows {
+    private record Records(IngestRows run, long revision) implements SortedRows {
         long hashSum() {
             var sum = new long[1];
             run.forEach((key, value) ->

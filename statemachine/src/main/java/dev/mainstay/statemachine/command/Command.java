@@ -133,7 +133,7 @@ public sealed interface Command {
 
     /// Puts a run of rows that no other transaction can see yet, if the key `marker` exists. The
     /// marker is written again with its value. Rows that did not exist are not recorded as changes.
-    record Ingest(TxnId id, long since, Key marker, SortedRun rows) implements Command {}
+    record Ingest(TxnId id, long since, Key marker, IngestRows rows) implements Command {}
 
     /// An etcd Txn, evaluated at apply: runs `success` if all `compares` hold, else `failure`. The
     /// keys include their keyspace byte.

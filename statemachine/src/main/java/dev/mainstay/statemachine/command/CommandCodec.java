@@ -196,7 +196,7 @@ public final class CommandCodec {
                             writes(source),
                             expects(source));
             case UNSTAGE -> new Unstage(id, since, source.varint());
-            case INGEST -> new Ingest(id, since, KvTxnCodec.key(source), SortedRun.decode(source));
+            case INGEST -> new Ingest(id, since, KvTxnCodec.key(source), IngestRows.decode(source));
             case STAGE_INTENTS ->
                     new StageIntents(
                             id, since, source.varint(), number(source), IntentCodec.decode(source));

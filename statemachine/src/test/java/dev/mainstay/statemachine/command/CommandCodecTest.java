@@ -313,7 +313,7 @@ class CommandCodecTest {
     }
 
     private static void putFormat3(Map<Command, String> golden) {
-        var run = new SortedRun.Builder();
+        var run = new IngestRows.Builder();
         run.add(new byte[] {'t', 1}, new byte[] {7});
         run.add(new byte[] {'t', 2}, new byte[0]);
         golden.put(

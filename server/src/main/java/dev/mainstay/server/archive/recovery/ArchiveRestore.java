@@ -1,11 +1,11 @@
 package dev.mainstay.server.archive.recovery;
 
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BackupManifest;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.LogSegment;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.DamagedFileException;
-import dev.mainstay.server.archive.timeline.BackupManifest;
-import dev.mainstay.server.archive.timeline.LogPoint;
-import dev.mainstay.server.archive.timeline.LogSegment;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.statemachine.storage.StorageFailure;
@@ -16,7 +16,7 @@ import java.util.HexFormat;
 /// Builds the state that a [RecoveryPlan] leads to, as the start of a new cluster.
 public final class ArchiveRestore implements InitialState {
     private final RecoveryPlan plan;
-    private final Timeline timeline;
+    private final ArchiveFolder timeline;
     private final BackupManifest manifest;
     private final RecoveryProgress progress;
     private final long backupBytes;
@@ -40,7 +40,7 @@ public final class ArchiveRestore implements InitialState {
     }
 
     /// Returns the stored size of a base backup, and throws if one of its files is missing.
-    static long storedBytes(Timeline timeline, BackupManifest manifest) throws IOException {
+    static long storedBytes(ArchiveFolder timeline, BackupManifest manifest) throws IOException {
         var sizes = timeline.contents();
         long sum = 0;
         for (var file : manifest.files()) {

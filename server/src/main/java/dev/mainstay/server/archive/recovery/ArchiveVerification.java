@@ -1,15 +1,15 @@
 package dev.mainstay.server.archive.recovery;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BaseBackup;
+import dev.mainstay.server.archive.folder.FolderListing;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.LogSegment;
+import dev.mainstay.server.archive.folder.RecoveryWindow;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.BaseBackup;
-import dev.mainstay.server.archive.timeline.LogPoint;
-import dev.mainstay.server.archive.timeline.LogSegment;
-import dev.mainstay.server.archive.timeline.RecoveryWindow;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
-import dev.mainstay.server.archive.timeline.TimelineListing;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -25,12 +25,12 @@ import java.util.Objects;
 /// log must give the digests that the cluster had at each segment's end and at each later base
 /// backup. Segments that overlap must agree, and a gap must be one that the cluster has recorded.
 public final class ArchiveVerification {
-    private final Timeline timeline;
+    private final ArchiveFolder timeline;
     private final Path image;
     private final RecoveryProgress progress;
 
     /// @param image a directory that does not exist, and is deleted afterwards
-    public ArchiveVerification(Timeline timeline, Path image, RecoveryProgress progress) {
+    public ArchiveVerification(ArchiveFolder timeline, Path image, RecoveryProgress progress) {
         this.timeline = timeline;
         this.image = image;
         this.progress = progress;
@@ -68,7 +68,7 @@ public final class ArchiveVerification {
         }
     }
 
-    private void checkEmptyFiles(TimelineListing listing) throws IOException {
+    private void checkEmptyFiles(FolderListing listing) throws IOException {
         var names = new ArrayList<String>();
         timeline.restorePoints().forEach(point -> names.add(point.name()));
         listing.gaps().forEach(gap -> names.add(gap.name()));
@@ -110,7 +110,7 @@ public final class ArchiveVerification {
         }
     }
 
-    private void verify(TimelineListing listing, RecoveryWindow window) throws IOException {
+    private void verify(FolderListing listing, RecoveryWindow window) throws IOException {
         var digests = new LinkedHashMap<String, StateDigest>();
         // The oldest comes last, and stays in the scratch directory for the replay.
         for (var backup : window.backups().reversed()) {

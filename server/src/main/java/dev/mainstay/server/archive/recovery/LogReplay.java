@@ -2,12 +2,12 @@ package dev.mainstay.server.archive.recovery;
 
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.Entry;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.LogSegment;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.LogPoint;
-import dev.mainstay.server.archive.timeline.LogSegment;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.PartialEntry;
 import dev.mainstay.statemachine.Store;
@@ -34,7 +34,7 @@ final class LogReplay implements AutoCloseable {
     /// Garbage is collected between entries, as on a node.
     private static final int GARBAGE_STEPS_MAX = 4;
 
-    private final Timeline timeline;
+    private final ArchiveFolder timeline;
     private final RocksByteStore bytes;
     private final Store store;
     private final Map<Long, List<Expected>> expected = new HashMap<>();
@@ -43,7 +43,7 @@ final class LogReplay implements AutoCloseable {
 
     private record Expected(StateDigest digest, String file) {}
 
-    LogReplay(Timeline timeline, Path image) {
+    LogReplay(ArchiveFolder timeline, Path image) {
         this.timeline = timeline;
         bytes = RocksByteStore.open(image, SETTINGS);
         try {

@@ -1,16 +1,16 @@
 package dev.mainstay.server.archive.recovery;
 
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.BaseBackup;
+import dev.mainstay.server.archive.folder.FolderChoice;
+import dev.mainstay.server.archive.folder.FolderListing;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.LogSegment;
+import dev.mainstay.server.archive.folder.RecoveryWindow;
+import dev.mainstay.server.archive.folder.RestorePoint;
 import dev.mainstay.server.archive.recovery.RecoveryTarget.Kind;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.DamagedFileException;
-import dev.mainstay.server.archive.timeline.BaseBackup;
-import dev.mainstay.server.archive.timeline.LogPoint;
-import dev.mainstay.server.archive.timeline.LogSegment;
-import dev.mainstay.server.archive.timeline.RecoveryWindow;
-import dev.mainstay.server.archive.timeline.RestorePoint;
-import dev.mainstay.server.archive.timeline.Timeline;
-import dev.mainstay.server.archive.timeline.TimelineChoice;
-import dev.mainstay.server.archive.timeline.TimelineListing;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -21,14 +21,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param target a time, an LSN or an index
 public record RecoveryPlan(
-        Timeline timeline, BaseBackup backup, List<LogSegment> segments, RecoveryTarget target) {
+        ArchiveFolder timeline,
+        BaseBackup backup,
+        List<LogSegment> segments,
+        RecoveryTarget target) {
     public RecoveryPlan {
         segments = List.copyOf(segments);
     }
 
     /// Plans a restore from the names of the archive's files.
     ///
-    /// @param timelinePrefix see [TimelineChoice#candidates]
+    /// @param timelinePrefix see [FolderChoice#candidates]
     /// @throws IOException if no timeline has the target, or if several have it
     public static RecoveryPlan of(
             ArchiveFiles files,
@@ -36,7 +39,7 @@ public record RecoveryPlan(
             RecoveryTarget target,
             RecoveryProgress progress)
             throws IOException {
-        var candidates = TimelineChoice.candidates(files, timelinePrefix);
+        var candidates = FolderChoice.candidates(files, timelinePrefix);
         if (candidates.size() == 1) {
             requireKey(candidates.getFirst());
         }
@@ -55,17 +58,17 @@ public record RecoveryPlan(
             throw new IOException(
                     target
                             + problem
-                            + TimelineChoice.describe(TimelineChoice.restorable(files))
+                            + FolderChoice.describe(FolderChoice.restorable(files))
                             + losses(candidates)
                             + "\n"
                             + "A running cluster archives its newest commits at: SELECT"
                             + " pg_switch_wal()");
         }
-        var chosen = TimelineChoice.only(plans.stream().map(RecoveryPlan::timeline).toList());
+        var chosen = FolderChoice.only(plans.stream().map(RecoveryPlan::timeline).toList());
 
         var others =
-                TimelineChoice.restorable(files).stream()
-                        .map(Timeline::name)
+                FolderChoice.restorable(files).stream()
+                        .map(ArchiveFolder::name)
                         .filter(name -> !name.equals(chosen.name()))
                         .toList();
         if (!others.isEmpty()) {
@@ -81,7 +84,7 @@ public record RecoveryPlan(
     }
 
     /// Throws if the key is wrong, with which a restore point would only seem to be missing.
-    private static void requireKey(Timeline timeline) throws IOException {
+    private static void requireKey(ArchiveFolder timeline) throws IOException {
         try {
             timeline.checkAccess();
         } catch (DamagedFileException | NoSuchFileException _) {
@@ -90,7 +93,8 @@ public record RecoveryPlan(
     }
 
     private static @Nullable RecoveryPlan within(
-            Timeline timeline, RecoveryTarget asked, RecoveryProgress progress) throws IOException {
+            ArchiveFolder timeline, RecoveryTarget asked, RecoveryProgress progress)
+            throws IOException {
         var listing = timeline.list();
         var windows = listing.windows();
         var target =
@@ -116,7 +120,7 @@ public record RecoveryPlan(
     }
 
     private static @Nullable RecoveryPlan within(
-            Timeline timeline, TimelineListing listing, RecoveryTarget target) {
+            ArchiveFolder timeline, FolderListing listing, RecoveryTarget target) {
         for (var window : listing.windows().reversed()) {
             if (target.isIn(window)) {
                 return within(timeline, listing, window, target);
@@ -126,8 +130,8 @@ public record RecoveryPlan(
     }
 
     private static RecoveryPlan within(
-            Timeline timeline,
-            TimelineListing listing,
+            ArchiveFolder timeline,
+            FolderListing listing,
             RecoveryWindow window,
             RecoveryTarget target) {
         var backup =
@@ -149,7 +153,7 @@ public record RecoveryPlan(
 
     /// Returns the LSN of the newest restore point with this name, or null if there is none.
     private static @Nullable RecoveryTarget resolve(
-            Timeline timeline, String name, RecoveryProgress progress) throws IOException {
+            ArchiveFolder timeline, String name, RecoveryProgress progress) throws IOException {
         var hash = timeline.hashOf(name);
         var lsns =
                 timeline.restorePoints().stream()
@@ -187,7 +191,7 @@ public record RecoveryPlan(
         }
     }
 
-    private static String losses(List<Timeline> timelines) throws IOException {
+    private static String losses(List<ArchiveFolder> timelines) throws IOException {
         var text = new StringBuilder();
         for (var timeline : timelines) {
             var listing = timeline.list();
@@ -199,7 +203,7 @@ public record RecoveryPlan(
         return text.toString();
     }
 
-    static String describeLoss(Timeline timeline, TimelineListing.Gap lost) {
+    static String describeLoss(ArchiveFolder timeline, FolderListing.Gap lost) {
         return "the archive is damaged: the log entries %d to %d are missing from %s"
                 .formatted(lost.first(), lost.last(), timeline.files().url(timeline.path("log")));
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.server.archive.recovery;
 
-import dev.mainstay.server.archive.timeline.LogPoint;
-import dev.mainstay.server.archive.timeline.RecoveryWindow;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.RecoveryWindow;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;

@@ -1,7 +1,7 @@
 package dev.mainstay.server.cli.start;
 
+import dev.mainstay.server.archive.folder.FolderChoice;
 import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.archive.timeline.TimelineChoice;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
@@ -60,7 +60,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             return false;
         }
         try (var files = ArchiveFiles.open(archive, config.archive())) {
-            return !TimelineChoice.restorable(files).isEmpty();
+            return !FolderChoice.restorable(files).isEmpty();
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
-import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
+import dev.mainstay.sql.txn.store.SessionAsyncCommits.Author;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;

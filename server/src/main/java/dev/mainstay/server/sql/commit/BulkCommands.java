@@ -1,7 +1,7 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Verdict;
 import java.time.Duration;

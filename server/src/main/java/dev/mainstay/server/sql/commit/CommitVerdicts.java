@@ -6,7 +6,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ReplicatedStore.CommitResult;
+import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 

@@ -5,8 +5,8 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 
 /// Moves SQL locks to a new leader. The leader asks each member to reclaim the locks of its
 /// sessions ([#askOthers]), and the member first waits until it knows that leader ([#awaitTerm]).
-/// Meanwhile [dev.mainstay.sql.txn.LeaderLocks] grants no new lock. Blocking, any thread.
+/// Meanwhile [dev.mainstay.sql.txn.owner.LeaderLocks] grants no new lock. Blocking, any thread.
 final class LockRecovery {
     /// How long a member may take to show that it lives. After a switchover all members should
     /// answer, so the limit is long. After a failure the old leader may never answer while every
@@ -42,14 +42,14 @@ final class LockRecovery {
                 now.leader(),
                 now.term(),
                 gateway.store().position().revision(),
-                formats.allows(Feature.FENCED_LOCKS),
+                formats.allows(Feature.LOCK_TERMS),
                 formats.allows(Feature.DEADLOCK_TIMEOUTS));
     }
 
     /// Asks all other members to reclaim their locks, and waits for them. Runs on the new leader.
     void askOthers(long term) {
         link.followLeader();
-        if (!formats.allows(Feature.FENCED_LOCKS)) {
+        if (!formats.allows(Feature.LOCK_TERMS)) {
             return;
         }
         var self = gateway.status().self();
@@ -90,7 +90,7 @@ final class LockRecovery {
     List<Integer> blockers(int session) {
         var id = gateway.status().leader();
         var leader = id == null ? null : gateway.membership().find(id).orElse(null);
-        return leader == null || !formats.allows(Feature.FENCED_LOCKS)
+        return leader == null || !formats.allows(Feature.LOCK_TERMS)
                 ? List.of()
                 : link.blockers(leader, session);
     }

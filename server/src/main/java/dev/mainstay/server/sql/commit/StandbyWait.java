@@ -6,9 +6,9 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.MemberProgress;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.txn.ReplayControl;
-import dev.mainstay.sql.txn.SyncStandbyRule;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.sql.txn.store.ReplayControl;
+import dev.mainstay.sql.txn.store.SyncStandbyRule;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Comparator;
@@ -89,7 +89,7 @@ final class StandbyWait {
                 0);
     }
 
-    /// See [dev.mainstay.sql.txn.ReplicatedStore#awaitStandbys].
+    /// See [dev.mainstay.sql.txn.store.ReplicatedStore#awaitStandbys].
     boolean await(SyncStandbyRule rule, BooleanSupplier keepsWaiting) {
         long index = gateway.store().position().index();
         while (true) {

@@ -44,13 +44,13 @@ public final class LeaderLink implements AutoCloseable {
     ///
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
-    /// @param areLocksFenced whether the cluster allows `Feature.FENCED_LOCKS`
+    /// @param hasLockTerms whether the cluster allows `Feature.LOCK_TERMS`
     /// @param areDeadlockTimeoutsSent whether the cluster allows `Feature.DEADLOCK_TIMEOUTS`
     public record NodeStatus(
             @Nullable MemberId leader,
             long term,
             long revision,
-            boolean areLocksFenced,
+            boolean hasLockTerms,
             boolean areDeadlockTimeoutsSent) {}
 
     public LeaderLink(long group, Function<Member, Channel> channels, Executor eventLoop) {
@@ -74,7 +74,7 @@ public final class LeaderLink implements AutoCloseable {
         var now = status.get();
         if (now.term != current.term()) {
             current.retire();
-        } else if (now.areLocksFenced && nextRenewal.hasPassed()) {
+        } else if (now.hasLockTerms && nextRenewal.hasPassed()) {
             nextRenewal = Deadline.in(RENEWAL);
             current.renewLease(now.revision, false);
         }
@@ -188,7 +188,7 @@ public final class LeaderLink implements AutoCloseable {
         }
         var next = new LinkStream(group, leader, now.term, eventLoop);
         next.open(channels.apply(leader));
-        if (now.areLocksFenced) {
+        if (now.hasLockTerms) {
             next.renewLease(now.revision, true);
         }
         stream = next;

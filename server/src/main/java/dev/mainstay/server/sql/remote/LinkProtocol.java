@@ -68,7 +68,7 @@ final class LinkProtocol {
         /// Asks any member what its sessions are doing.
         SESSIONS('s'),
 
-        // The following requests need `Feature.FENCED_LOCKS`.
+        // The following requests need `Feature.LOCK_TERMS`.
 
         /// Renews the lease under which the sender holds its locks.
         LEASE('b'),

@@ -1,10 +1,10 @@
 package dev.mainstay.server.sql.remote;
 
-import dev.mainstay.sql.txn.LeaderLocks;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;

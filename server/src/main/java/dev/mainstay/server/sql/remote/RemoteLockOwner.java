@@ -51,7 +51,7 @@ final class RemoteLockOwner implements LockOwner {
     RemoteLockOwner(LinkStream stream, int session, NodeStatus status, Visibility visibility) {
         this.stream = stream;
         this.session = session;
-        this.isLeaderNew = status.areLocksFenced();
+        this.isLeaderNew = status.hasLockTerms();
         this.sendsDeadlockTimeout = status.areDeadlockTimeoutsSent();
         this.visibility = visibility;
         this.number = stream.newNumber();

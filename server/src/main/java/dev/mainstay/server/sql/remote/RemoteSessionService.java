@@ -1,6 +1,6 @@
 package dev.mainstay.server.sql.remote;
 
-import dev.mainstay.sql.txn.LeaderLocks;
+import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;

@@ -8,17 +8,17 @@ import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.EntryCodec;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.ArchiveReader;
+import dev.mainstay.server.archive.folder.BackupManifest;
+import dev.mainstay.server.archive.folder.BackupManifest.StateFile;
+import dev.mainstay.server.archive.folder.FolderListing;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.LogSegment;
+import dev.mainstay.server.archive.folder.RestorePoint;
+import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
-import dev.mainstay.server.archive.timeline.ArchiveReader;
-import dev.mainstay.server.archive.timeline.BackupManifest;
-import dev.mainstay.server.archive.timeline.BackupManifest.StateFile;
-import dev.mainstay.server.archive.timeline.LogPoint;
-import dev.mainstay.server.archive.timeline.LogSegment;
-import dev.mainstay.server.archive.timeline.RestorePoint;
-import dev.mainstay.server.archive.timeline.StateDigest;
-import dev.mainstay.server.archive.timeline.Timeline;
-import dev.mainstay.server.archive.timeline.TimelineListing;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.group.Timelines;
@@ -55,7 +55,7 @@ class RecoveryTest implements RecoveryProgress {
     private final List<CommittedEntry> log = new ArrayList<>();
     private final List<String> said = new ArrayList<>();
     private @Nullable Store store;
-    private @Nullable Timeline timeline;
+    private @Nullable ArchiveFolder timeline;
     private int rows;
     private int folders;
 
@@ -72,7 +72,7 @@ class RecoveryTest implements RecoveryProgress {
     @BeforeEach
     void beginTimeline() throws IOException {
         store = StateImage.open(folder.resolve("live"));
-        timeline = Timeline.create(files(), CLUSTER, false);
+        timeline = ArchiveFolder.create(files(), CLUSTER, false);
         append(1_000, commit());
         backUp(timeline());
     }
@@ -86,7 +86,7 @@ class RecoveryTest implements RecoveryProgress {
         return Objects.requireNonNull(store);
     }
 
-    private Timeline timeline() {
+    private ArchiveFolder timeline() {
         return Objects.requireNonNull(timeline);
     }
 
@@ -143,7 +143,7 @@ class RecoveryTest implements RecoveryProgress {
         return ship(log.size() - 2);
     }
 
-    private void backUp(Timeline into) throws IOException {
+    private void backUp(ArchiveFolder into) throws IOException {
         var image = folder.resolve("image" + folders++);
         var _ = store().writeCheckpoint(image);
         var parts = new ArrayList<StateFile>();
@@ -218,7 +218,7 @@ class RecoveryTest implements RecoveryProgress {
         append(5_000, commit());
         append(2_000, commit());
         append(6_000, commit());
-        timeline().touch(new TimelineListing.IdleMark(ship(0).last(), 9_000).name());
+        timeline().touch(new FolderListing.IdleMark(ship(0).last(), 9_000).name());
 
         assertThat(restore(time(4_999))).containsExactly(1);
         assertThat(restore(time(5_000))).containsExactly(1, 2);
@@ -324,14 +324,14 @@ class RecoveryTest implements RecoveryProgress {
         var _ = appendAndShip(2_000);
         try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null)) {
             append(3_000, commit());
-            var later = Timeline.create(files(), CLUSTER, false);
+            var later = ArchiveFolder.create(files(), CLUSTER, false);
             backUp(later);
             assertThat(reader.readAfter(new LogIndex(0), 1)).containsExactly(log.get(1));
             assertThatThrownBy(() -> reader.readAfter(new LogIndex(1), 1))
                     .hasMessageEndingWith(later.name());
 
             // The later timeline is that of a promoted standby, and the primary is alive.
-            timeline().touch(new TimelineListing.IdleMark(1, 4_000).name());
+            timeline().touch(new FolderListing.IdleMark(1, 4_000).name());
             assertThat(reader.readAfter(new LogIndex(1), 1)).isEmpty();
         }
     }
@@ -339,7 +339,7 @@ class RecoveryTest implements RecoveryProgress {
     @Test
     void aRecordedGap_makesTwoWindows_andSendsAReaderToTheNewerBaseBackup() throws IOException {
         append(2_000, commit());
-        timeline().touch(new TimelineListing.Gap(1, 1).name());
+        timeline().touch(new FolderListing.Gap(1, 1).name());
         var _ = appendAndShip(3_000);
         try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null)) {
             assertThat(reader.readAfter(new LogIndex(0), 1)).isEmpty();
@@ -397,7 +397,7 @@ class RecoveryTest implements RecoveryProgress {
     void aTrialsTimeline_isTakenOnlyByName_andTwoClustersAreNeverGuessedBetween()
             throws IOException {
         append(2_000, commit());
-        var trial = Timeline.create(files(), CLUSTER + 1, true);
+        var trial = ArchiveFolder.create(files(), CLUSTER + 1, true);
         backUp(trial);
         assertThat(restore(RecoveryTarget.NEWEST)).containsExactly(1);
         assertThat(said)
@@ -408,7 +408,7 @@ class RecoveryTest implements RecoveryProgress {
                                 .name())
                 .isEqualTo(trial.name());
 
-        backUp(Timeline.create(files(), CLUSTER + 2, false));
+        backUp(ArchiveFolder.create(files(), CLUSTER + 2, false));
         assertThatThrownBy(() -> check(RecoveryTarget.NEWEST))
                 .hasMessageContaining("name one with --timeline");
         assertThat(restore(time(1_000))).containsExactly(1);

@@ -8,16 +8,16 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Isolation;
-import dev.mainstay.sql.txn.LockWait;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.RowLockMode;
-import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.owner.SessionLocks;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -80,7 +80,7 @@ class RemoteSessionsTest {
                         LEADER.id(),
                         first.term(),
                         0,
-                        second.allows(Feature.FENCED_LOCKS),
+                        second.allows(Feature.LOCK_TERMS),
                         second.allows(Feature.DEADLOCK_TIMEOUTS)));
         second.setWay(session -> link.newLockOwner(LEADER, session, _ -> {}));
     }

@@ -8,7 +8,7 @@ import dev.mainstay.sql.execute.store.PortableRows;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.PastState;
-import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;

@@ -11,7 +11,7 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
-import dev.mainstay.sql.txn.LockWait;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

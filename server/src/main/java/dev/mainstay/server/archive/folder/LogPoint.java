@@ -1,0 +1,53 @@
+package dev.mainstay.server.archive.folder;
+
+import dev.mainstay.statemachine.mvcc.Position;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.regex.Matcher;
+
+/// A position in the log, in the three measures by which a restore can name it. All three grow
+/// along the log.
+///
+/// @param micros the commit time, in microseconds since 1970
+public record LogPoint(long index, long lsn, long micros) {
+    /// Matches [#fileName], with a group for each field.
+    static final String PATTERN = "([0-9]{16})-lsn([0-9A-F]{1,15})-at([0-9]{1,18})";
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'").withZone(ZoneOffset.UTC);
+
+    public static LogPoint of(Position position) {
+        return new LogPoint(position.index(), position.lsn(), position.micros());
+    }
+
+    /// Reads the first three groups of a match that begins with [#PATTERN].
+    static LogPoint of(Matcher name) {
+        return new LogPoint(
+                Long.parseLong(name.group(1)),
+                Long.parseLong(name.group(2), 16),
+                Long.parseLong(name.group(3)));
+    }
+
+    /// Returns the start of a file's name. Names sort by index.
+    String fileName() {
+        return String.format(Locale.ROOT, "%016d-lsn%X-at%d", index, lsn, micros);
+    }
+
+    /// Formats an LSN as PostgreSQL does.
+    public static String lsnText(long lsn) {
+        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
+    }
+
+    /// Formats a time as PostgreSQL does in UTC.
+    public static String timeText(long micros) {
+        return TIME.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+    }
+
+    @Override
+    public String toString() {
+        return "%s (LSN %s, log index %d)".formatted(timeText(micros), lsnText(lsn), index);
+    }
+}

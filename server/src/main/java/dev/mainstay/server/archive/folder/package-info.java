@@ -1,0 +1,13 @@
+/// The layout of an archive. Each cluster writes the base backups and the log of its timeline into
+/// an [ArchiveFolder] of its own.
+///
+/// - [FolderListing] is what the names of a timeline's files say: [LogSegment]s, [BaseBackup]s, and
+///   the [RecoveryWindow]s that they make. [LogPoint] is a position in a name, and [RestorePoint] a
+///   name for a position.
+/// - [SegmentContent] and [BackupManifest] are the contents of those files. Each has a
+///   [StateDigest] from the running cluster.
+/// - [FolderChoice] picks the timeline for a reader, and [ArchiveReader] follows one.
+@NullMarked
+package dev.mainstay.server.archive.folder;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package dev.mainstay.sql.ddl.index;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.ast.TableElement;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.GeneratedNames;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.ddl.SystemColumnNames;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.index.OperatorClass;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.system.IndexColumns;
+import dev.mainstay.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// EXCLUDE: a constraint and the index that finds its conflicts.
+public final class ExclusionDdl {
+
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+
+    public ExclusionDdl(DdlStatement ddl, GeneratedNames naming) {
+        this.ddl = ddl;
+        this.naming = naming;
+    }
+
+    /// Adds the constraint. Returns its index, which the caller must fill if the table has rows.
+    public Relation.Index add(RelationDraft table, TableElement.Constraint constraint) {
+        var elements =
+                constraint.exclusions().stream().map(TableElement.Exclusion::element).toList();
+        for (var element : elements) {
+            var name = element.name();
+            if (name != null && table.column(name) == null) {
+                SystemColumnNames.checkNoIndex(name);
+                throw new SqlException(
+                        SqlState.UNDEFINED_COLUMN,
+                        "column \"" + name + "\" named in key does not exist");
+            }
+        }
+        var method =
+                CreateIndex.method(Objects.requireNonNullElse(constraint.accessMethod(), "btree"));
+        if (!method.canExclude()) {
+            throw CreateIndex.unsupported(method, "exclusion constraints");
+        }
+        var index =
+                new CreateIndex(ddl)
+                        .define(
+                                table,
+                                method,
+                                elements,
+                                constraint.including(),
+                                constraint.whereClause(),
+                                constraint.options());
+        var operators = new ArrayList<Integer>();
+        for (int i = 0; i < elements.size(); i++) {
+            operators.add(
+                    operator(constraint.exclusions().get(i).operator(), index.parts.get(i), ddl));
+        }
+        index.exclusionOperators = operators;
+        index.isDeferrable = constraint.attributes().deferrable();
+        var given = constraint.conname();
+        index.name =
+                given == null
+                        ? naming.relation(
+                                table.name,
+                                GeneratedNames.columns(
+                                        IndexColumns.names(table.build(), index.build())),
+                                "excl",
+                                table.namespace,
+                                true)
+                        : new KeyConstraintDdl(ddl, naming).reserve(table, given);
+        var made = index.build();
+        table.add(made);
+        var added = new ConstraintDraft(ddl.newOid(), made.name(), ConstraintKind.EXCLUSION);
+        added.columns = made.parts().stream().map(Relation.Part::column).toList();
+        added.index = made.oid();
+        table.constraints.add(added.with(constraint.attributes()).build());
+        return made;
+    }
+
+    /// Returns the operators of an index whose columns get other types.
+    public static List<Integer> retyped(
+            Relation.Index index, List<Relation.Part> parts, DdlStatement ddl) {
+        var operators = new ArrayList<>(index.exclusionOperators());
+        for (int i = 0; i < operators.size(); i++) {
+            if (parts.get(i).type() != index.parts().get(i).type()) {
+                operators.set(
+                        i,
+                        operator(
+                                List.of(BuiltInOperators.get(operators.get(i)).name()),
+                                parts.get(i),
+                                ddl));
+            }
+        }
+        return operators;
+    }
+
+    /// Resolves an operator between two values of an index column, and checks that the index can
+    /// use it.
+    private static int operator(List<String> name, Relation.Part part, DdlStatement ddl) {
+        var operator = new Analyzer(ddl.analyzer()).operator(name, part.type());
+        var shown =
+                "%s(%s,%s)"
+                        .formatted(
+                                operator.name(),
+                                typeName(operator.left(), ddl),
+                                typeName(operator.right(), ddl));
+        if (operator.commutator() != operator.oid()) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE, "operator " + shown + " is not commutative")
+                    .withDetail("Only commutative operators can be used in exclusion constraints.");
+        }
+        var operatorClass = OperatorClass.of(part.operatorClass());
+        if (!operatorClass.supports(operator.oid())) {
+            var family =
+                    Seed.of("pg_opfamily").rows().stream()
+                            .filter(row -> row.oid("oid") == operatorClass.family())
+                            .findFirst()
+                            .orElseThrow();
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "operator %s is not a member of operator family \"%s\""
+                                    .formatted(shown, family.text("opfname")))
+                    .withDetail(
+                            "The exclusion operator must be related to the index operator class for"
+                                    + " the constraint.");
+        }
+        return operator.oid();
+    }
+
+    private static String typeName(int oid, DdlStatement ddl) {
+        return TypeNames.format(Objects.requireNonNull(ddl.view().type(oid)));
+    }
+}

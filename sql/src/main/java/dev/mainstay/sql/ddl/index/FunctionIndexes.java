@@ -1,0 +1,214 @@
+package dev.mainstay.sql.ddl.index;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserOperator;
+import dev.mainstay.sql.ddl.DdlRunner;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Deals with the indexes that call a function whose results may have changed. As in PostgreSQL,
+/// the rebuild is left to the user, who gets a warning. Only an index without records is rebuilt at
+/// once, because its writers find a row's old entries by calling the function.
+public final class FunctionIndexes {
+
+    /// Bad values, duplicate keys, and errors in the function's body.
+    private static final Set<String> BODY_ERROR_CLASSES =
+            Set.of("0A", "21", "22", "23", "2F", "42", "P0");
+
+    private final DdlStatement ddl;
+
+    public FunctionIndexes(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    /// Does nothing if the function computes the same as before. The catalog must already hold the
+    /// new definition.
+    public void rebuild(Routine before, Routine now) {
+        if (computesTheSame(before, now)) {
+            return;
+        }
+        var changed = withCallers(now);
+        var tables = new TreeSet<Integer>();
+        for (int function : changed) {
+            ddl.view().relationsMentioning(function).forEach(table -> tables.add(table.oid()));
+        }
+        for (int oid : tables) {
+            var table = table(oid);
+            if (!hasEntries(table)) {
+                continue;
+            }
+            for (var index : table.indexes()) {
+                if (table.references().stream()
+                        .anyMatch(
+                                use -> use.dependent() == index.oid() && isCallOf(use, changed))) {
+                    warnOrRebuild(table(oid), index);
+                }
+            }
+        }
+    }
+
+    private Relation table(int oid) {
+        return Objects.requireNonNull(ddl.view().relation(oid));
+    }
+
+    /// Rebuilds the indexes whose stored SQL has another meaning since the statement has created or
+    /// dropped a cast. In PostgreSQL such an index keeps the cast that it was created with.
+    public void followCasts(CatalogSnapshot before) {
+        if (List.copyOf(before.objects(CatalogPrefix.CAST))
+                .equals(List.copyOf(ddl.view().objects(CatalogPrefix.CAST)))) {
+            return;
+        }
+        for (var table : List.copyOf(ddl.view().relations())) {
+            if (!hasEntries(table) || !table.equals(before.relation(table.oid()))) {
+                continue;
+            }
+            for (var index : table.indexes()) {
+                if (index.isValid()
+                        && !meaning(index, table, before)
+                                .equals(meaning(index, table, ddl.view()))) {
+                    rebuildOrInvalidate(table(table.oid()), index);
+                }
+            }
+        }
+    }
+
+    private static List<Expr> meaning(Relation.Index index, Relation table, CatalogView catalog) {
+        return Stream.concat(
+                        index.parts().stream().map(Relation.Part::expression),
+                        Stream.ofNullable(index.predicate()))
+                .filter(Objects::nonNull)
+                .map(sql ->
+                        new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
+                                .readExpression(sql, table, DdlExpressionKind.CHECK, 0, -1))
+                .toList();
+    }
+
+    /// Returns false for a partitioned table, and for a temporary table of another session.
+    private boolean hasEntries(Relation table) {
+        return !table.isPartitioned()
+                && (table.session() == 0
+                        || table.namespace() == ddl.context.catalog().temporaryNamespace());
+    }
+
+    private void warnOrRebuild(Relation table, Relation.Index index) {
+        if (index.hasRecords()) {
+            ddl.queueNotice(
+                    new Notice(
+                            Notice.Severity.WARNING,
+                            new SqlException(
+                                            SqlState.WARNING,
+                                            "index \"%s\" calls the changed function"
+                                                    .formatted(index.name()))
+                                    .withHint(
+                                            "If the function's results have changed, run"
+                                                    + " REINDEX.")));
+        } else {
+            rebuildOrInvalidate(table, index);
+        }
+    }
+
+    private void rebuildOrInvalidate(Relation table, Relation.Index index) {
+        var failure = ddl.failedRebuilds.get(index.oid());
+        if (failure != null) {
+            invalidate(table, index, failure);
+            return;
+        }
+        try {
+            new Reindex(ddl).run(table, List.of(index));
+        } catch (SqlException e) {
+            throw BODY_ERROR_CLASSES.contains(e.state().code().substring(0, 2))
+                    ? new DdlRunner.RebuildFailure(index.oid(), e)
+                    : e;
+        }
+        ddl.notice(
+                "rebuilt index \"%s\", which calls the changed function".formatted(index.name()));
+    }
+
+    private void invalidate(Relation table, Relation.Index index, String failure) {
+        ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
+        var invalid = new IndexDraft(index);
+        invalid.isValid = false;
+        var draft = new RelationDraft(table);
+        draft.indexes.set(table.indexes().indexOf(index), invalid.build());
+        ddl.put(draft.build());
+        ddl.warn(
+                SqlState.WARNING,
+                "index \"%s\" calls the changed function, and is invalid until REINDEX succeeds: %s"
+                        .formatted(index.name(), failure));
+    }
+
+    private static boolean computesTheSame(Routine a, Routine b) {
+        return a.source().equals(b.source())
+                && Objects.equals(a.aggregate(), b.aggregate())
+                && a.parameters().equals(b.parameters())
+                && a.isStrict() == b.isStrict()
+                && a.settings().equals(b.settings());
+    }
+
+    /// Returns the oids of the function and of all that may call it, directly or not. A body in
+    /// quotes lists no references, so it counts as a caller if it has the name before a
+    /// parenthesis.
+    private Set<Integer> withCallers(Routine function) {
+        var found = new HashSet<>(List.of(function.oid()));
+        var routines = ddl.view().routines();
+        var waiting = new ArrayDeque<>(List.of(function));
+        while (!waiting.isEmpty()) {
+            var called = waiting.remove();
+            var operators =
+                    UserOperator.all(ddl.view()).stream()
+                            .filter(operator -> operator.function() == called.oid())
+                            .toList();
+            operators.forEach(operator -> found.add(operator.oid()));
+            var call =
+                    Pattern.compile(
+                            "(?i)(?<![\\w$])" + Pattern.quote(called.name()) + "\"?\\s*\\(");
+            for (var routine : routines) {
+                Interrupts.check();
+                boolean isCaller =
+                        routine.references().stream().anyMatch(use -> isCallOf(use, found))
+                                || (!routine.isStandard()
+                                        && (call.matcher(routine.source()).find()
+                                                || operators.stream()
+                                                        .anyMatch(operator ->
+                                                                routine.source()
+                                                                        .contains(
+                                                                                operator.name()))));
+                if (isCaller && found.add(routine.oid())) {
+                    waiting.add(routine);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean isCallOf(Reference use, Set<Integer> functions) {
+        return (use.catalog() == BuiltInObjects.CLASS_PROCEDURE
+                        || use.catalog() == BuiltInObjects.CLASS_OPERATOR)
+                && functions.contains(use.object());
+    }
+}

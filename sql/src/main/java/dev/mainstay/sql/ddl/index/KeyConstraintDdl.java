@@ -1,0 +1,242 @@
+package dev.mainstay.sql.ddl.index;
+
+import dev.mainstay.sql.ast.TableElement.ConstrType;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.GeneratedNames;
+import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.NameAvailability;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.ddl.StorageParameters;
+import dev.mainstay.sql.ddl.SystemColumnNames;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/// PRIMARY KEY and UNIQUE: a constraint and the index that enforces it.
+public final class KeyConstraintDdl {
+
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+
+    public KeyConstraintDdl(DdlStatement ddl, GeneratedNames naming) {
+        this.ddl = ddl;
+        this.naming = naming;
+    }
+
+    /// @param columns the key's columns: those that the constraint names, or the column that it is
+    ///   written on
+    public record KeySpec(Constraint constraint, List<String> columns) {
+
+        boolean isPrimary() {
+            return constraint.contype() == ConstrType.PRIMARY;
+        }
+
+        boolean isSame(KeySpec other) {
+            var mine = constraint.attributes();
+            var others = other.constraint.attributes();
+            return columns.equals(other.columns)
+                    && constraint.including().equals(other.constraint.including())
+                    && constraint.nullsNotDistinct() == other.constraint.nullsNotDistinct()
+                    && mine.deferrable() == others.deferrable()
+                    && mine.initdeferred() == others.initdeferred();
+        }
+    }
+
+    /// Adds all keys of a new table, the primary key first. Equal keys are added once.
+    public void add(RelationDraft table, List<KeySpec> wanted) {
+        var kept = new ArrayList<KeySpec>();
+        for (var key : wanted) {
+            check(table, key);
+            if (key.isPrimary()) {
+                if (hasPrimaryKey(table) || (!kept.isEmpty() && kept.getFirst().isPrimary())) {
+                    throw twoPrimaryKeys(table, key.constraint);
+                }
+                kept.addFirst(key);
+            } else {
+                kept.add(key);
+            }
+        }
+        for (int i = 0; i < kept.size(); i++) {
+            var key = kept.get(i);
+            for (int j = kept.size() - 1; j > i; j--) {
+                var other = kept.get(j);
+                boolean haveNames =
+                        key.constraint.conname() != null && other.constraint.conname() != null;
+                if (key.isSame(other) && !haveNames) {
+                    kept.remove(j);
+                    if (key.constraint.conname() == null && other.constraint.conname() != null) {
+                        key = new KeySpec(named(key.constraint, other.constraint), key.columns);
+                    }
+                }
+            }
+            create(table, key);
+        }
+    }
+
+    private static Constraint named(Constraint constraint, Constraint by) {
+        return new Constraint(
+                constraint.contype(),
+                by.conname(),
+                constraint.rawExpr(),
+                constraint.generatedWhen(),
+                constraint.keys(),
+                constraint.including(),
+                constraint.exclusions(),
+                constraint.options(),
+                constraint.indexname(),
+                constraint.indexspace(),
+                constraint.accessMethod(),
+                constraint.whereClause(),
+                constraint.nullsNotDistinct(),
+                constraint.fk(),
+                constraint.attributes(),
+                constraint.location());
+    }
+
+    private static SqlException twoPrimaryKeys(RelationDraft table, Constraint constraint) {
+        return DdlErrors.invalidTable(
+                        "multiple primary keys for table \"" + table.name + "\" are not allowed")
+                .at(constraint.location() + 1);
+    }
+
+    private static void check(RelationDraft table, KeySpec key) {
+        var seen = new ArrayList<String>();
+        for (var name : key.columns) {
+            if (table.column(name) == null) {
+                SystemColumnNames.checkNoIndex(name);
+                throw new SqlException(
+                                SqlState.UNDEFINED_COLUMN,
+                                "column \"" + name + "\" named in key does not exist")
+                        .at(key.constraint.location() + 1);
+            }
+            if (seen.contains(name)) {
+                throw new SqlException(
+                                SqlState.DUPLICATE_COLUMN,
+                                "column \"%s\" appears twice in %s constraint"
+                                        .formatted(
+                                                name, key.isPrimary() ? "primary key" : "unique"))
+                        .at(key.constraint.location() + 1);
+            }
+            seen.add(name);
+        }
+    }
+
+    /// Adds a key to an existing table. Returns its index, which the caller must fill.
+    public Index addToExisting(RelationDraft table, Constraint constraint) {
+        var key = new KeySpec(constraint, constraint.keys());
+        if (key.isPrimary()) {
+            for (var name : key.columns) {
+                if (table.column(name) == null) {
+                    SystemColumnNames.checkNoIndex(name);
+                    throw DdlErrors.noColumn(name, table.name);
+                }
+            }
+        }
+        check(table, key);
+        if (key.isPrimary() && hasPrimaryKey(table)) {
+            throw twoPrimaryKeys(table, constraint).at(0);
+        }
+        return create(table, key);
+    }
+
+    private static boolean hasPrimaryKey(RelationDraft table) {
+        return table.indexes.stream().anyMatch(Index::isPrimary);
+    }
+
+    private Index create(RelationDraft table, KeySpec key) {
+        var constraint = key.constraint;
+        var parts = new ArrayList<Part>();
+        for (var name : key.columns) {
+            var column = column(table, name);
+            if (key.isPrimary() && !column.isNotNull()) {
+                table.change(column, draft -> draft.withNotNull(true));
+            }
+            parts.add(
+                    new Part(
+                            column.number(),
+                            null,
+                            column.type(),
+                            false,
+                            false,
+                            OperatorClasses.of(column.type(), ddl.view()),
+                            column.collation(),
+                            ddl.keyVersion(),
+                            IndexCollations.collator(
+                                    column.type(),
+                                    column.collation(),
+                                    OperatorClasses.of(column.type(), ddl.view()),
+                                    ddl.view())));
+        }
+        var included = new ArrayList<Integer>();
+        constraint.including().forEach(name -> included.add(column(table, name).number()));
+        var index = new IndexDraft(ddl.newOid());
+        index.name = name(table, key);
+        index.parts = parts;
+        index.included = included;
+        index.isUnique = true;
+        index.isPrimary = key.isPrimary();
+        index.areNullsDistinct = !constraint.nullsNotDistinct();
+        index.options = StorageParameters.INDEX.read(constraint.options());
+        index.isDeferrable = constraint.attributes().deferrable();
+        var made = index.build();
+        table.add(made);
+        var added =
+                new ConstraintDraft(
+                        ddl.newOid(),
+                        made.name(),
+                        key.isPrimary() ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE);
+        added.columns = parts.stream().map(Part::column).toList();
+        added.index = made.oid();
+        table.constraints.add(added.with(constraint.attributes()).build());
+        return made;
+    }
+
+    private static Relation.Column column(RelationDraft table, String name) {
+        var column = table.column(name);
+        if (column == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_COLUMN,
+                    "column \"" + name + "\" named in key does not exist");
+        }
+        return column;
+    }
+
+    private String name(RelationDraft table, KeySpec key) {
+        var given = key.constraint.conname();
+        if (given == null) {
+            return key.isPrimary()
+                    ? naming.relation(table.name, null, "pkey", table.namespace, true)
+                    : naming.relation(
+                            table.name,
+                            GeneratedNames.columns(key.columns),
+                            "key",
+                            table.namespace,
+                            true);
+        }
+        return reserve(table, given);
+    }
+
+    /// Returns a name that the user has given to a constraint and its index, or throws if it is
+    /// taken.
+    String reserve(RelationDraft table, String given) {
+        new NameAvailability(ddl).exists(table.namespace, given, false);
+        for (var constraint : table.constraints) {
+            if (constraint.name().equals(given)) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_OBJECT,
+                        "constraint \"%s\" for relation \"%s\" already exists"
+                                .formatted(given, table.name));
+            }
+        }
+        naming.reserve(given);
+        return given;
+    }
+}

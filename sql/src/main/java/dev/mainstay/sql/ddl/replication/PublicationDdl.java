@@ -1,0 +1,260 @@
+package dev.mainstay.sql.ddl.replication;
+
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.ObjectStmt.AlterPublicationAction;
+import dev.mainstay.sql.ast.ObjectStmt.AlterPublicationStmt;
+import dev.mainstay.sql.ast.ObjectStmt.CreatePublicationStmt;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Publication;
+import dev.mainstay.sql.catalog.Publication.Action;
+import dev.mainstay.sql.catalog.PublicationMember;
+import dev.mainstay.sql.change.StorageChange;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlPermissions;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE and ALTER PUBLICATION, as PostgreSQL's `publicationcmds.c`. [PublicationMemberDdl]
+/// changes the list of tables and schemas.
+public final class PublicationDdl {
+    private final DdlStatement ddl;
+
+    public PublicationDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    public void create(CreatePublicationStmt statement) {
+        ddl.permissions().checkCreateInDatabase();
+        if (statement.forAllTables() && !ddl.permissions().isSuperuser()) {
+            throw DdlPermissions.denied("must be superuser to create FOR ALL TABLES publication");
+        }
+        checkFree(statement.pubname());
+        var plain =
+                new Publication(
+                        ddl.newOid(),
+                        statement.pubname(),
+                        ddl.owner(),
+                        statement.forAllTables(),
+                        EnumSet.allOf(Action.class),
+                        false);
+        var publication = withOptions(plain, statement.options());
+        ddl.put(publication);
+        var members = new PublicationMemberDdl(ddl, publication, statement.objects());
+        if (!statement.objects().schemas().isEmpty() && !ddl.permissions().isSuperuser()) {
+            throw DdlPermissions.denied(
+                    "must be superuser to create FOR TABLES IN SCHEMA publication");
+        }
+        members.add();
+    }
+
+    public void alter(AlterPublicationStmt statement) {
+        var publication = owned(statement.pubname());
+        // The rules between members, such as no column list beside a schema, need all of them.
+        ddl.locks.lockExclusively(publication);
+        var objects = statement.objects();
+        var members = new PublicationMemberDdl(ddl, publication, objects);
+        if (!objects.schemas().isEmpty()) {
+            if (statement.action() != AlterPublicationAction.DROP
+                    && !ddl.permissions().isSuperuser()) {
+                throw DdlPermissions.denied("must be superuser to add or set schemas");
+            }
+            checkHasMembers(publication, "Schemas");
+        }
+        if (!objects.tables().isEmpty()) {
+            checkHasMembers(publication, "Tables");
+        }
+        switch (statement.action()) {
+            case OPTIONS ->
+                    ddl.put(checkRestrictions(withOptions(publication, statement.options())));
+            case ADD -> members.add();
+            case SET -> members.set();
+            case DROP -> members.drop();
+        }
+        checkNoHiddenWrites(publication);
+    }
+
+    /// Throws 0A000 if a changed table returns to a publication that it has left in this
+    /// transaction. PostgreSQL does not publish the changes in between. Decoding goes by the
+    /// publications at the commit, and would send them.
+    private void checkNoHiddenWrites(Publication publication) {
+        var transaction = ddl.context.transaction();
+        var original = ddl.editor.original();
+        var changed =
+                ddl.view().relations().stream()
+                        .filter(table ->
+                                publication.covers(ddl.view(), table)
+                                        && !publication.covers(original, table))
+                        .filter(table ->
+                                transaction.tables().isLockedForWriting(table.oid())
+                                        || StorageChange.isTruncated(transaction, table))
+                        .toList();
+        if (changed.isEmpty() || !StorageChange.hasSlot(transaction, original)) {
+            return;
+        }
+        var committed = ddl.editor.newestCommitted();
+        for (var table : changed) {
+            var old = committed.relation(table.oid());
+            if (old != null && publication.covers(committed, old)) {
+                throw new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "cannot add table \"%s\" to publication \"%s\" again in a transaction that has changed its rows"
+                                        .formatted(table.name(), publication.name()))
+                        .withHint(
+                                "Commit first. All of the transaction's changes of the table are"
+                                        + " then left out.");
+            }
+        }
+    }
+
+    private static void checkHasMembers(Publication publication, String kind) {
+        if (publication.isForAllTables()) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "publication \"%s\" is defined as FOR ALL TABLES"
+                                    .formatted(publication.name()))
+                    .withDetail(
+                            kind
+                                    + " cannot be added to or dropped from FOR ALL TABLES"
+                                    + " publications.");
+        }
+    }
+
+    public void rename(String old, String name) {
+        var publication = owned(old);
+        checkFree(name);
+        ddl.put(publication.with(name, publication.owner()));
+    }
+
+    public void changeOwner(String name, int owner) {
+        var publication = Publication.require(ddl.view(), name);
+        if (publication.owner() == owner) {
+            return;
+        }
+        if (!ddl.permissions().isSuperuser()) {
+            owned(name);
+            ddl.permissions().checkMember(owner);
+            ddl.permissions().checkCreateInDatabase(owner);
+            boolean hasSchemas =
+                    publication.members(ddl.view()).stream().anyMatch(PublicationMember::isSchema);
+            if ((publication.isForAllTables() || hasSchemas)
+                    && !Objects.requireNonNull(ddl.view().role(owner)).isSuperuser()) {
+                throw DdlPermissions.denied(
+                                "permission denied to change owner of publication \"" + name + "\"")
+                        .withHint(
+                                "The owner of a FOR %s publication must be a superuser."
+                                        .formatted(hasSchemas ? "TABLES IN SCHEMA" : "ALL TABLES"));
+            }
+        }
+        ddl.put(publication.with(name, owner));
+    }
+
+    /// Returns a publication that the current role owns.
+    public Publication owned(String name) {
+        var publication = Publication.require(ddl.view(), name);
+        if (!ddl.permissions().hasPrivilegesOf(publication.owner())) {
+            throw DdlPermissions.denied("must be owner of publication " + name);
+        }
+        return publication;
+    }
+
+    public static ObjectAddress address(Publication publication) {
+        return new ObjectAddress(BuiltInObjects.CLASS_PUBLICATION, publication.oid(), 0);
+    }
+
+    private void checkFree(String name) {
+        if (Publication.find(ddl.view(), name) != null
+                || ddl.editor.isTaken(CatalogPrefix.PUBLICATION, 0, name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_OBJECT, "publication \"" + name + "\" already exists");
+        }
+    }
+
+    private static Publication withOptions(Publication old, List<DefElem> options) {
+        var actions = old.actions();
+        boolean isViaRoot = old.isViaRoot();
+        var seen = new HashSet<String>();
+        for (var option : options) {
+            if (!seen.add(option.defname())) {
+                throw DdlErrors.syntax("conflicting or redundant options")
+                        .at(option.location() + 1);
+            }
+            switch (option.defname()) {
+                case "publish" -> actions = actions(option.text());
+                case "publish_via_partition_root" -> isViaRoot = isOn(option);
+                default ->
+                        throw DdlErrors.syntax(
+                                "unrecognized publication parameter: \"" + option.defname() + "\"");
+            }
+        }
+        return new Publication(
+                old.oid(), old.name(), old.owner(), old.isForAllTables(), actions, isViaRoot);
+    }
+
+    private static boolean isOn(DefElem option) {
+        return switch (Objects.requireNonNullElse(option.text(), "on").toLowerCase(Locale.ROOT)) {
+            case "true", "on", "1" -> true;
+            case "false", "off", "0" -> false;
+            default -> throw DdlErrors.syntax(option.defname() + " requires a Boolean value");
+        };
+    }
+
+    private static Set<Action> actions(@Nullable String list) {
+        if (list == null) {
+            throw DdlErrors.syntax("publish requires a parameter");
+        }
+        var names = NameList.parse(list);
+        if (names == null) {
+            throw DdlErrors.syntax("invalid list syntax in parameter \"publish\"");
+        }
+        var actions = EnumSet.noneOf(Action.class);
+        for (var name : names) {
+            actions.add(
+                    switch (name) {
+                        case "insert" -> Action.INSERT;
+                        case "update" -> Action.UPDATE;
+                        case "delete" -> Action.DELETE;
+                        case "truncate" -> Action.TRUNCATE;
+                        default ->
+                                throw DdlErrors.syntax(
+                                        "unrecognized value for publication option \"publish\": \"%s\""
+                                                .formatted(name));
+                    });
+        }
+        return actions;
+    }
+
+    /// Refuses a row filter or column list of a partitioned table that no longer would apply.
+    private Publication checkRestrictions(Publication publication) {
+        for (var member : publication.members(ddl.view())) {
+            var table = member.isSchema() ? null : ddl.view().relation(member.object());
+            if (!publication.isViaRoot()
+                    && table != null
+                    && table.isPartitioned()
+                    && (member.rowFilter() != null || !member.columns().isEmpty())) {
+                throw new SqlException(
+                                SqlState.INVALID_PARAMETER_VALUE,
+                                "cannot set parameter \"publish_via_partition_root\" to false for publication \"%s\""
+                                        .formatted(publication.name()))
+                        .withDetail(
+                                "The publication contains a %s for partitioned table \"%s\", which is not allowed when \"publish_via_partition_root\" is false."
+                                        .formatted(
+                                                member.rowFilter() != null
+                                                        ? "WHERE clause"
+                                                        : "column list",
+                                                table.name()));
+            }
+        }
+        return publication;
+    }
+}

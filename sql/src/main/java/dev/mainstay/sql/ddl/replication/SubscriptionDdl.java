@@ -1,0 +1,385 @@
+package dev.mainstay.sql.ddl.replication;
+
+import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.ObjectStmt.AlterSubscriptionAction;
+import dev.mainstay.sql.ast.ObjectStmt.AlterSubscriptionStmt;
+import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.PgDatabase;
+import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlPermissions;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Persistence;
+import dev.mainstay.sql.service.Publishers;
+import dev.mainstay.sql.subscription.ConnInfo;
+import dev.mainstay.sql.subscription.SubscriptionStore;
+import dev.mainstay.sql.subscription.TableApplier;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE, ALTER and DROP SUBSCRIPTION, like PostgreSQL's `subscriptioncmds.c`. A statement changes
+/// the publisher's slot last, because no rollback undoes that.
+public final class SubscriptionDdl {
+    private final DdlStatement ddl;
+
+    public SubscriptionDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    public static ObjectAddress address(Subscription subscription) {
+        return new ObjectAddress(BuiltInObjects.CLASS_SUBSCRIPTION, subscription.oid(), 0);
+    }
+
+    /// Throws 55006 if a database has subscriptions, whose slots a DROP DATABASE would leave
+    /// behind.
+    public static void checkNoneIn(PgDatabase database, CatalogView catalog) {
+        long count =
+                Subscription.all(catalog).stream()
+                        .filter(one -> one.database() == database.oid())
+                        .count();
+        if (count > 0) {
+            throw new SqlException(
+                            SqlState.OBJECT_IN_USE,
+                            "database \""
+                                    + database.name()
+                                    + "\" is being used by logical replication subscription")
+                    .withDetail(
+                            count == 1
+                                    ? "There is 1 subscription."
+                                    : "There are " + count + " subscriptions.");
+        }
+    }
+
+    private @Nullable Subscription find(String name) {
+        return Subscription.all(ddl.view()).stream()
+                .filter(one ->
+                        one.database() == ddl.view().databaseOid() && one.name().equals(name))
+                .findAny()
+                .orElse(null);
+    }
+
+    /// Returns a subscription that the current role owns. Throws 42704 or 42501.
+    public Subscription owned(String name) {
+        var subscription = find(name);
+        if (subscription == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "subscription \"" + name + "\" does not exist");
+        }
+        if (!ddl.permissions().hasPrivilegesOf(subscription.owner())) {
+            throw DdlPermissions.denied("must be owner of subscription " + name);
+        }
+        return subscription;
+    }
+
+    public void create(ObjectStmt.CreateSubscriptionStmt statement) {
+        var options = new SubscriptionOptions(statement.options(), SubscriptionOptions.OF_CREATE);
+        options.checkForCreate();
+        boolean connects = options.isOn("connect", true);
+        boolean createsSlot = options.isOn("create_slot", connects);
+        if (createsSlot) {
+            ddl.backend().checkOutsideBlock("CREATE SUBSCRIPTION ... WITH (create_slot = true)");
+        }
+        if (!ddl.permissions().isSuperuser()) {
+            throw DdlPermissions.denied("must be superuser to create subscriptions");
+        }
+        var name = statement.subname();
+        checkFree(name);
+        ConnInfo.parse(statement.conninfo());
+        checkDistinct(statement.publications());
+        var defaults =
+                new Subscription.Options(
+                        options.isOn("enabled", connects), false, false, false, "off");
+        var draft =
+                new SubscriptionDraft(
+                        new Subscription(
+                                ddl.newOid(),
+                                ddl.view().databaseOid(),
+                                name,
+                                ddl.owner(),
+                                statement.conninfo(),
+                                name,
+                                statement.publications(),
+                                defaults,
+                                clusterId(),
+                                0));
+        options.applyTo(draft);
+        var subscription = draft.build();
+        ddl.put(subscription);
+        if (!connects) {
+            ddl.warn(
+                    SqlState.WARNING,
+                    "tables were not subscribed, you will have to run ALTER SUBSCRIPTION ..."
+                            + " REFRESH PUBLICATION to subscribe the tables");
+            return;
+        }
+        refresh(subscription, subscription.publications(), options);
+        if (createsSlot) {
+            var slot = publishers().createSlot(subscription);
+            store(subscription).putOrigin(slot.lsn());
+            store(subscription).putSystemId(slot.systemId());
+            ddl.notice("created replication slot \"" + subscription.slot() + "\" on publisher");
+        }
+    }
+
+    private void checkFree(String name) {
+        if (find(name) != null
+                || ddl.editor.isTaken(CatalogPrefix.SUBSCRIPTION, ddl.view().databaseOid(), name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_OBJECT, "subscription \"" + name + "\" already exists");
+        }
+    }
+
+    private static void checkDistinct(List<String> publications) {
+        var seen = new HashSet<String>();
+        for (var name : publications) {
+            if (!seen.add(name)) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_OBJECT,
+                        "publication name \"" + name + "\" used more than once");
+            }
+        }
+    }
+
+    /// Makes the subscribed tables those that the publications have now.
+    ///
+    /// @param named the publications to warn about if they are missing
+    private void refresh(
+            Subscription subscription, List<String> named, SubscriptionOptions options) {
+        var published = publishers().describe(subscription);
+        var missing =
+                published.missing().stream()
+                        .filter(named::contains)
+                        .map(name -> '"' + name + '"')
+                        .toList();
+        if (!missing.isEmpty()) {
+            ddl.warn(
+                    SqlState.UNDEFINED_OBJECT,
+                    (missing.size() == 1 ? "publication " : "publications ")
+                            + String.join(", ", missing)
+                            + (missing.size() == 1 ? " does" : " do")
+                            + " not exist on the publisher");
+        }
+        var store = store(subscription);
+        var unpublished = new HashSet<>(store.tables().keySet());
+        for (var name : published.tables()) {
+            Interrupts.check();
+            var found =
+                    ddl.get(
+                            new TableRef.RangeVar(
+                                    null,
+                                    name.schema(),
+                                    name.name(),
+                                    false,
+                                    Persistence.PERMANENT,
+                                    null,
+                                    -1));
+            if (found.index() != null) {
+                throw DdlErrors.wrongKind(found.name(), "a table");
+            }
+            TableApplier.checkKind(found.relation(), name.schema());
+            if (!unpublished.remove(found.relation().oid())) {
+                store.putTable(
+                        found.relation().oid(),
+                        options.isOn("copy_data", true) ? SubscriptionStore.NOT_COPIED : 0);
+            }
+        }
+        unpublished.forEach(store::deleteTable);
+    }
+
+    public void alter(AlterSubscriptionStmt statement) {
+        var before = owned(statement.subname());
+        var draft = new SubscriptionDraft(before);
+        var options =
+                new SubscriptionOptions(
+                        statement.options(),
+                        switch (statement.action()) {
+                            case OPTIONS -> SubscriptionOptions.OF_SET;
+                            case SKIP -> Set.of("lsn");
+                            case REFRESH -> Set.of("copy_data");
+                            case SET, ADD, DROP -> Set.of("copy_data", "refresh");
+                            case CONNECTION, ENABLE, DISABLE -> Set.of();
+                        });
+        boolean refreshes = false;
+        switch (statement.action()) {
+            case OPTIONS -> setOptions(before, draft, options);
+            case CONNECTION -> {
+                ConnInfo.parse(statement.conninfo());
+                draft.connInfo = statement.conninfo();
+            }
+            case ENABLE -> enable(draft);
+            case DISABLE -> draft.isEnabled = false;
+            case SKIP -> skip(before, options.lsn());
+            case REFRESH -> refreshes = true;
+            case SET, ADD, DROP -> {
+                draft.publications = publications(before, statement);
+                refreshes = options.isOn("refresh", true);
+            }
+        }
+        if (refreshes) {
+            checkMayRefresh(before, statement.action());
+        }
+        ddl.put(draft.build());
+        if (refreshes) {
+            refresh(draft.build(), statement.publications(), options);
+        }
+    }
+
+    private void setOptions(
+            Subscription before, SubscriptionDraft draft, SubscriptionOptions options) {
+        options.applyTo(draft);
+        if (draft.slot == null) {
+            if (before.isEnabledIn(clusterId())) {
+                throw notNow("cannot set slot_name = NONE for enabled subscription");
+            }
+            draft.isEnabled = false;
+        }
+    }
+
+    private void enable(SubscriptionDraft draft) {
+        if (draft.slot == null) {
+            throw notNow("cannot enable subscription that does not have a slot name");
+        }
+        if (draft.cluster != clusterId()) {
+            ddl.warn(
+                    SqlState.WARNING,
+                    "this cluster takes over the replication slot \""
+                            + draft.slot
+                            + "\" from the cluster that it was restored from");
+        }
+        draft.isEnabled = true;
+        draft.cluster = clusterId();
+    }
+
+    private void skip(Subscription subscription, long lsn) {
+        if (!ddl.permissions().isSuperuser()) {
+            throw DdlPermissions.denied("must be superuser to skip transaction");
+        }
+        long origin = store(subscription).origin().remoteLsn();
+        if (lsn != 0 && Long.compareUnsigned(lsn, origin) < 0) {
+            throw DdlErrors.invalidParameter(
+                    "skip WAL location (LSN %s) must be greater than origin LSN %s"
+                            .formatted(
+                                    SubscriptionStore.text(lsn), SubscriptionStore.text(origin)));
+        }
+        store(subscription).putSkipLsn(lsn);
+    }
+
+    private static List<String> publications(Subscription before, AlterSubscriptionStmt statement) {
+        checkDistinct(statement.publications());
+        if (statement.action() == AlterSubscriptionAction.SET) {
+            return statement.publications();
+        }
+        var names = new LinkedHashSet<>(before.publications());
+        for (var name : statement.publications()) {
+            if (statement.action() == AlterSubscriptionAction.ADD && !names.add(name)) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_OBJECT,
+                        "publication \"" + name + "\" is already in " + before);
+            }
+            if (statement.action() == AlterSubscriptionAction.DROP && !names.remove(name)) {
+                throw new SqlException(
+                        SqlState.INVALID_OBJECT_DEFINITION,
+                        "publication \"" + name + "\" is not in " + before);
+            }
+        }
+        if (names.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_OBJECT_DEFINITION,
+                    "cannot drop all the publications from a subscription");
+        }
+        return List.copyOf(names);
+    }
+
+    private void checkMayRefresh(Subscription subscription, AlterSubscriptionAction action) {
+        boolean isPlain = action == AlterSubscriptionAction.REFRESH;
+        var what = isPlain ? "ALTER SUBSCRIPTION ... REFRESH" : "ALTER SUBSCRIPTION with refresh";
+        if (!subscription.isEnabledIn(clusterId())) {
+            throw notNow(what + " is not allowed for disabled subscriptions")
+                    .withHint(
+                            isPlain
+                                    ? null
+                                    : "Use ALTER SUBSCRIPTION ... "
+                                            + action
+                                            + " PUBLICATION ... WITH (refresh = false).");
+        }
+        ddl.backend().checkOutsideBlock(what);
+    }
+
+    public void rename(String old, String name) {
+        var draft = new SubscriptionDraft(owned(old));
+        checkFree(name);
+        draft.name = name;
+        ddl.put(draft.build());
+    }
+
+    public void changeOwner(String name, int owner) {
+        var subscription = find(name);
+        if (subscription != null && subscription.owner() == owner) {
+            return;
+        }
+        var draft = new SubscriptionDraft(owned(name));
+        var role = ddl.view().role(owner);
+        if (role == null || !role.isSuperuser()) {
+            throw DdlPermissions.denied(
+                            "permission denied to change owner of subscription \"" + name + "\"")
+                    .withHint("The owner of a subscription must be a superuser.");
+        }
+        draft.owner = owner;
+        ddl.put(draft.build());
+    }
+
+    public void drop(ObjectStmt.DropSubscriptionStmt statement) {
+        if (statement.missingOk() && find(statement.subname()) == null) {
+            ddl.notice("subscription \"" + statement.subname() + "\" does not exist, skipping");
+            return;
+        }
+        var subscription = owned(statement.subname());
+        var slot = subscription.slot();
+        if (slot != null) {
+            ddl.backend().checkOutsideBlock("DROP SUBSCRIPTION");
+        }
+        ddl.drop(subscription);
+        ddl.view().mentioning(subscription.oid()).stream()
+                .filter(Comment.class::isInstance)
+                .forEach(ddl::drop);
+        store(subscription).deleteAll();
+        ddl.context.env().session().subscriptionWorkers().stop(subscription.oid());
+        if (slot != null && subscription.cluster() != clusterId()) {
+            ddl.notice(
+                    "replication slot \""
+                            + slot
+                            + "\" stays on the publisher: it belongs to the cluster that this one"
+                            + " was restored from");
+        } else if (slot != null) {
+            publishers().dropSlot(subscription);
+            ddl.notice("dropped replication slot \"" + slot + "\" on publisher");
+        }
+    }
+
+    private SubscriptionStore store(Subscription subscription) {
+        return new SubscriptionStore(ddl.context.transaction(), subscription.oid());
+    }
+
+    private Publishers publishers() {
+        return ddl.context.env().engine().publishers();
+    }
+
+    private long clusterId() {
+        return ddl.context.env().engine().cluster().id();
+    }
+
+    private static SqlException notNow(String message) {
+        return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
+    }
+}

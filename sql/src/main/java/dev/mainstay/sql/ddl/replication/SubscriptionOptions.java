@@ -1,0 +1,178 @@
+package dev.mainstay.sql.ddl.replication;
+
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// The options of one statement about a subscription, checked as by PostgreSQL's
+/// `parse_subscription_options`.
+final class SubscriptionOptions {
+    static final Set<String> OF_SET =
+            Set.of("slot_name", "synchronous_commit", "binary", "streaming", "disable_on_error");
+    static final Set<String> OF_CREATE =
+            Set.of(
+                    "connect",
+                    "enabled",
+                    "create_slot",
+                    "copy_data",
+                    "two_phase",
+                    "slot_name",
+                    "synchronous_commit",
+                    "binary",
+                    "streaming",
+                    "disable_on_error");
+
+    private static final Set<String> TEXTS = Set.of("slot_name", "synchronous_commit", "lsn");
+    private static final String NONE = "none";
+
+    private final Map<String, String> texts = new HashMap<>();
+    private final Map<String, Boolean> flags = new HashMap<>();
+
+    SubscriptionOptions(List<DefElem> options, Set<String> known) {
+        for (var option : options) {
+            var name = option.defname();
+            if (!known.contains(name)) {
+                throw syntax("unrecognized subscription parameter: \"" + name + "\"");
+            }
+            if (texts.containsKey(name) || flags.containsKey(name)) {
+                throw syntax("conflicting or redundant options").at(option.location() + 1);
+            }
+            if (TEXTS.contains(name)) {
+                texts.put(name, text(option));
+            } else {
+                flags.put(name, flag(option));
+            }
+        }
+    }
+
+    private static String text(DefElem option) {
+        var text = option.text();
+        if (text == null) {
+            throw syntax(option.defname() + " requires a parameter");
+        }
+        if (option.defname().equals("synchronous_commit")) {
+            return level(text);
+        }
+        if (option.defname().equals("slot_name") && !text.equals(NONE)) {
+            checkSlotName(text);
+        }
+        return text;
+    }
+
+    private static String level(String text) {
+        var level = text.toLowerCase(Locale.ROOT);
+        return switch (level) {
+            case "local", "remote_write", "remote_apply", "on", "off" -> level;
+            case "true", "yes", "1" -> "on";
+            case "false", "no", "0" -> "off";
+            default ->
+                    throw DdlErrors.invalidParameter(
+                                    "invalid value for parameter \"synchronous_commit\": \""
+                                            + text
+                                            + "\"")
+                            .withHint(
+                                    "Available values: local, remote_write, remote_apply, on,"
+                                            + " off.");
+        };
+    }
+
+    private static void checkSlotName(String name) {
+        if (name.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_NAME, "replication slot name \"\" is too short");
+        }
+        if (name.length() > 63) {
+            throw new SqlException(
+                    SqlState.NAME_TOO_LONG, "replication slot name \"" + name + "\" is too long");
+        }
+        if (!name.matches("[a-z0-9_]+")) {
+            throw new SqlException(
+                            SqlState.INVALID_NAME,
+                            "replication slot name \"" + name + "\" contains invalid character")
+                    .withHint(
+                            "Replication slot names may only contain lower case letters, numbers,"
+                                    + " and the underscore character.");
+        }
+    }
+
+    private static boolean flag(DefElem option) {
+        return switch (Objects.requireNonNullElse(option.text(), "true").toLowerCase(Locale.ROOT)) {
+            case "true", "on", "1" -> true;
+            case "false", "off", "0" -> false;
+            default -> throw syntax(option.defname() + " requires a Boolean value");
+        };
+    }
+
+    boolean isOn(String name, boolean otherwise) {
+        return flags.getOrDefault(name, otherwise);
+    }
+
+    /// Refuses the combinations that CREATE SUBSCRIPTION cannot obey.
+    void checkForCreate() {
+        boolean connects = isOn("connect", true);
+        for (var name : List.of("enabled", "create_slot", "copy_data")) {
+            if (!connects && isOn(name, false)) {
+                throw exclusive("connect = false", name);
+            }
+        }
+        for (var name : List.of("enabled", "create_slot")) {
+            if (NONE.equals(texts.get("slot_name")) && isOn(name, connects)) {
+                throw flags.containsKey(name)
+                        ? exclusive("slot_name = NONE", name)
+                        : syntax(
+                                "subscription with slot_name = NONE must also set "
+                                        + name
+                                        + " = false");
+            }
+        }
+        if (isOn("two_phase", false)) {
+            throw SqlException.unsupported("two_phase = true")
+                    .withHint(
+                            "Without it, a prepared transaction is applied when the publisher"
+                                    + " commits it.");
+        }
+    }
+
+    /// Changes the stored options that the statement names.
+    void applyTo(SubscriptionDraft draft) {
+        var slot = texts.get("slot_name");
+        if (slot != null) {
+            draft.slot = slot.equals(NONE) ? null : slot;
+        }
+        draft.isBinary = isOn("binary", draft.isBinary);
+        draft.isStreaming = isOn("streaming", draft.isStreaming);
+        draft.disablesOnError = isOn("disable_on_error", draft.disablesOnError);
+        draft.synchronousCommit = texts.getOrDefault("synchronous_commit", draft.synchronousCommit);
+    }
+
+    /// Returns the LSN of SKIP; 0 for NONE.
+    long lsn() {
+        var text = texts.getOrDefault("lsn", NONE);
+        if (text.equals(NONE)) {
+            return 0;
+        }
+        long lsn = (Long) Types.get(Oids.PG_LSN).codec().parse(text, -1, Formats.DEFAULT);
+        if (lsn == 0) {
+            throw DdlErrors.invalidParameter("invalid WAL location (LSN): " + text);
+        }
+        return lsn;
+    }
+
+    private static SqlException exclusive(String first, String flag) {
+        return syntax(first + " and " + flag + " = true are mutually exclusive options");
+    }
+
+    private static SqlException syntax(String message) {
+        return new SqlException(SqlState.SYNTAX_ERROR, message);
+    }
+}

@@ -1,0 +1,127 @@
+package dev.mainstay.sql.ddl.role;
+
+import dev.mainstay.sql.ast.Expression.AConst;
+import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.Setting;
+import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.StandbyNames;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// ALTER SYSTEM: sets the defaults for the sessions of all nodes.
+public final class AlterSystem {
+
+    static final String STANDBY_NAMES = "synchronous_standby_names";
+
+    private static final Set<String> OF_COMMITS =
+            Set.of(STANDBY_NAMES, "synchronous_commit", "ha.min_synchronous_commit");
+
+    private final DdlStatement ddl;
+
+    public AlterSystem(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    public void set(VariableSetStmt statement) {
+        if (!ddl.permissions().isSuperuser()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "must be superuser to execute ALTER SYSTEM command");
+        }
+        var name = statement.name();
+        int mark = name == null ? -1 : name.indexOf(RoleSettings.ON_MEMBER);
+        if (name != null && mark >= 0) {
+            setOnMember(find(name.substring(0, mark)), name.substring(mark + 1), statement);
+            return;
+        }
+        if (name != null) {
+            checkChangeable(find(name), name);
+        }
+        new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, statement);
+        if (name != null && name.equalsIgnoreCase(STANDBY_NAMES)) {
+            warnOfUnknownMembers(statement);
+        }
+    }
+
+    private static Setting find(String name) {
+        var setting = SettingList.find(name);
+        if (setting == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "unrecognized configuration parameter \"" + name + "\"");
+        }
+        return setting;
+    }
+
+    /// Sets a parameter for one member. A setting of a member that has left can still be reset.
+    private void setOnMember(Setting setting, String member, VariableSetStmt statement) {
+        var name = setting.name().toLowerCase(Locale.ROOT);
+        checkChangeable(setting, name);
+        if (OF_COMMITS.contains(name)) {
+            throw new SqlException(
+                            SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                            "parameter \"" + name + "\" cannot be set for one member")
+                    .withDetail("A commit must mean the same whichever member leads.");
+        }
+        if (name.startsWith("ha.archive") || name.equals("archive_timeout")) {
+            throw new SqlException(
+                            SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                            "parameter \"" + name + "\" cannot be set for one member")
+                    .withDetail("The members write one archive together.");
+        }
+        var key = name + RoleSettings.ON_MEMBER + member;
+        if (!ddl.view().system().containsKey(key) && !ddl.memberNames().contains(member)) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "member \"" + member + "\" does not exist");
+        }
+        var plain = new VariableSetStmt(statement.kind(), name, statement.args(), List.of(), false);
+        new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, plain, key);
+    }
+
+    /// Warns of standby names that are not members. They may join later; until then commits may
+    /// wait.
+    private void warnOfUnknownMembers(VariableSetStmt statement) {
+        if (statement.args().size() != 1
+                || !(statement.args().getFirst() instanceof AConst(var names, _))) {
+            return;
+        }
+        var members = ddl.memberNames();
+        for (var name : StandbyNames.parse(String.valueOf(names.text())).names()) {
+            boolean isKnown = name.equals("*") || members.stream().anyMatch(name::equalsIgnoreCase);
+            if (!isKnown) {
+                ddl.warn(SqlState.WARNING, "member \"" + name + "\" does not exist");
+            }
+        }
+    }
+
+    /// Refuses parameters that ALTER SYSTEM cannot set. Of those with context SIGHUP, it can set
+    /// `ha.*` and the cluster-wide ones.
+    private static void checkChangeable(Setting setting, String name) {
+        if (Set.of("archive_mode", "archive_command", "archive_library").contains(setting.name())) {
+            throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name())
+                    .withHint(
+                            "ALTER SYSTEM SET ha.archive = 'file:///directory' turns archiving"
+                                    + " on.");
+        }
+        switch (setting.context()) {
+            case USER, SUPERUSER -> {}
+            case SIGHUP -> {
+                if (!SettingList.CLUSTER_WIDE.contains(setting.name())
+                        && !setting.name().startsWith("ha.")) {
+                    throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
+                }
+            }
+            case INTERNAL ->
+                    throw new SqlException(
+                            SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                            "parameter \"" + name + "\" cannot be changed");
+            case POSTMASTER, BACKEND, SUPERUSER_BACKEND ->
+                    throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
+        }
+    }
+}

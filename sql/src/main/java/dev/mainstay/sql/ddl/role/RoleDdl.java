@@ -1,0 +1,408 @@
+package dev.mainstay.sql.ddl.role;
+
+import dev.mainstay.sql.access.ScramSecret;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.RoleSpec;
+import dev.mainstay.sql.ast.RoleStmt.AlterRoleSetStmt;
+import dev.mainstay.sql.ast.RoleStmt.AlterRoleStmt;
+import dev.mainstay.sql.ast.RoleStmt.CreateRoleStmt;
+import dev.mainstay.sql.ast.RoleStmt.DropRoleStmt;
+import dev.mainstay.sql.ast.RoleStmt.GrantRoleStmt;
+import dev.mainstay.sql.ast.RoleStmt.RoleStmtType;
+import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.RoleMembership;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.StoredSettings;
+import dev.mainstay.sql.ddl.database.DatabaseDdl;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.Setting;
+import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE, ALTER and DROP ROLE, role memberships, and the settings of roles.
+public final class RoleDdl {
+
+    private final DdlStatement ddl;
+
+    public RoleDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    public void create(CreateRoleStmt statement) {
+        var name = statement.role();
+        checkNotReserved(name);
+        new RolePermissions(ddl).checkCreate(statement.options());
+        if (ddl.view().role(name) != null || ddl.editor.isTaken(CatalogPrefix.ROLE, 0, name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
+        }
+        boolean canLogin = statement.stmtType() == RoleStmtType.USER;
+        var role =
+                new Role(
+                        ddl.newOid(),
+                        name,
+                        false,
+                        canLogin,
+                        true,
+                        false,
+                        false,
+                        false,
+                        false,
+                        -1,
+                        null,
+                        null);
+        var made = changed(role, options(statement.options()));
+        ddl.put(made);
+        for (var option : statement.options()) {
+            if (option.arg() instanceof DefElem.Roles(var roles)) {
+                for (var other : roles) {
+                    member(made, option.defname(), ddl.role(other));
+                }
+            }
+        }
+    }
+
+    public static void checkNotReserved(String name) {
+        if (name.startsWith("pg_")) {
+            throw new SqlException(SqlState.RESERVED_NAME, "role name \"" + name + "\" is reserved")
+                    .withDetail("Role names starting with \"pg_\" are reserved.");
+        }
+    }
+
+    private void member(Role role, String option, int other) {
+        switch (option) {
+            case "addroleto" -> {
+                new RolePermissions(ddl).checkMembers(other);
+                join(other, role.oid(), false);
+            }
+            case "adminmembers" -> join(role.oid(), other, true);
+            default -> join(role.oid(), other, false);
+        }
+    }
+
+    private static Map<String, DefElem> options(List<DefElem> list) {
+        var options = new LinkedHashMap<String, DefElem>();
+        for (var option : list) {
+            if (options.put(option.defname(), option) != null) {
+                throw DdlErrors.syntax("conflicting or redundant options")
+                        .at(option.location() + 1);
+            }
+        }
+        return options;
+    }
+
+    private static boolean flag(Map<String, DefElem> options, String name, boolean known) {
+        var option = options.get(name);
+        return option == null ? known : "true".equals(option.text());
+    }
+
+    private Role changed(Role role, Map<String, DefElem> options) {
+        var limit = options.get("connectionlimit");
+        int connections = role.connectionLimit();
+        if (limit != null) {
+            connections = Integer.parseInt(String.valueOf(limit.text()));
+            if (connections < -1) {
+                throw DdlErrors.invalidParameter("invalid connection limit: " + connections);
+            }
+        }
+        var password = options.get("password");
+        var until = options.get("validUntil");
+        return new Role(
+                role.oid(),
+                role.name(),
+                flag(options, "superuser", role.isSuperuser()),
+                flag(options, "canlogin", role.canLogin()),
+                flag(options, "inherit", role.inherits()),
+                flag(options, "createrole", role.createsRoles()),
+                flag(options, "createdb", role.createsDatabases()),
+                flag(options, "isreplication", role.replicates()),
+                flag(options, "bypassrls", role.bypassesRowSecurity()),
+                connections,
+                password == null ? role.password() : password(password),
+                until == null ? role.validUntil() : until(until));
+    }
+
+    private @Nullable String password(DefElem option) {
+        var text = option.text();
+        if (text == null || text.isEmpty()) {
+            if (text != null) {
+                ddl.notice("empty string is not a valid password, clearing password");
+            }
+            return null;
+        }
+        if (text.startsWith(ScramSecret.PREFIX)) {
+            // Dumps contain the verifier in place of the password.
+            return text;
+        }
+        if (text.matches("md5[0-9a-f]{32}")) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "MD5 passwords are not supported")
+                    .withHint("Give the password itself, or its SCRAM-SHA-256 verifier.");
+        }
+        return ScramSecret.of(text).text();
+    }
+
+    private @Nullable Long until(DefElem option) {
+        var text = option.text();
+        var type = Types.get(Oids.TIMESTAMPTZ);
+        return text == null
+                ? null
+                : (Long) type.codec().parse(text, -1, ddl.context.env().formats());
+    }
+
+    public void alter(AlterRoleStmt statement) {
+        var role = get(ddl.role(statement.role()));
+        checkNotReserved(role.name());
+        new RolePermissions(ddl).checkAlter(role, statement.options());
+        ddl.editor.lock(role, RowLockMode.NO_KEY_UPDATE);
+        for (var option : statement.options()) {
+            if (option.arg() instanceof DefElem.Roles(var roles)) {
+                for (var other : roles) {
+                    if (statement.action() > 0) {
+                        join(role.oid(), ddl.role(other), false);
+                    } else {
+                        leave(role.oid(), ddl.role(other), false);
+                    }
+                }
+                return;
+            }
+        }
+        ddl.put(changed(role, options(statement.options())));
+    }
+
+    private Role get(int oid) {
+        var role = ddl.view().role(oid);
+        if (role == null) {
+            throw DdlErrors.noRole(Integer.toUnsignedString(oid));
+        }
+        return role;
+    }
+
+    public void drop(DropRoleStmt statement) {
+        new RolePermissions(ddl).checkDrop();
+        for (var spec : statement.roles()) {
+            var known = spec.rolename() == null ? null : ddl.view().role(spec.text());
+            if (known == null && spec.roletype() == RoleSpec.Type.NAMED) {
+                if (!statement.missingOk()) {
+                    throw DdlErrors.noRole(spec.text());
+                }
+                ddl.notice("role \"" + spec.text() + "\" does not exist, skipping");
+                continue;
+            }
+            drop(get(ddl.role(spec)));
+        }
+    }
+
+    private void drop(Role role) {
+        if (role.oid() == ddl.owner()) {
+            throw new SqlException(SqlState.OBJECT_IN_USE, "current user cannot be dropped");
+        }
+        if (role.oid() == ddl.backend().sessionRole()) {
+            throw new SqlException(SqlState.OBJECT_IN_USE, "session user cannot be dropped");
+        }
+        new RolePermissions(ddl).checkDrop(role);
+        if (Integer.compareUnsigned(role.oid(), CatalogKeys.FIRST_OID) < 0) {
+            throw new SqlException(
+                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot drop role %s because it is required by the database system"
+                            .formatted(role.name()));
+        }
+        // From here on, no transaction in any database can start to use the role.
+        ddl.locks.lockExclusively(role);
+        var owned = new OwnershipDdl(ddl).describeDependents(role.oid());
+        if (!owned.isEmpty()) {
+            throw new SqlException(
+                            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                            "role \"%s\" cannot be dropped because some objects depend on it"
+                                    .formatted(role.name()))
+                    .withDetail(String.join("\n", owned));
+        }
+        for (var object : List.copyOf(ddl.view().objects())) {
+            boolean isAbout =
+                    switch (object) {
+                        case RoleMembership m -> m.role() == role.oid() || m.member() == role.oid();
+                        case RoleSettings s -> s.role() == role.oid();
+                        case Comment c ->
+                                c.catalog() == BuiltInObjects.CLASS_ROLE
+                                        && c.object() == role.oid();
+                        default -> false;
+                    };
+            if (isAbout) {
+                ddl.drop(object);
+            }
+        }
+        ddl.drop(role);
+    }
+
+    public void grant(GrantRoleStmt statement) {
+        for (var granted : statement.grantedRoles()) {
+            int role = ddl.role(String.valueOf(granted.privName()));
+            new RolePermissions(ddl).checkMembers(role);
+            var grantor = statement.grantor();
+            if (grantor != null && statement.isGrant()) {
+                new RolePermissions(ddl).checkGrantor(ddl.role(grantor));
+            }
+            for (var grantee : statement.granteeRoles()) {
+                int member = ddl.role(grantee);
+                if (statement.isGrant()) {
+                    join(role, member, statement.adminOpt());
+                } else {
+                    leave(role, member, statement.adminOpt());
+                }
+            }
+        }
+    }
+
+    private @Nullable RoleMembership membership(int role, int member) {
+        for (var object : ddl.view().objects()) {
+            if (object instanceof RoleMembership m && m.role() == role && m.member() == member) {
+                return m;
+            }
+        }
+        return null;
+    }
+
+    private boolean isIn(int whole, int part) {
+        for (var object : ddl.view().objects()) {
+            if (object instanceof RoleMembership m
+                    && m.member() == part
+                    && (m.role() == whole || isIn(whole, m.role()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void join(int role, int member, boolean isAdmin) {
+        if (role == BuiltInObjects.DATABASE_OWNER || member == BuiltInObjects.DATABASE_OWNER) {
+            throw new SqlException(
+                    SqlState.INTERNAL_ERROR,
+                    "role \"pg_database_owner\" cannot "
+                            + (role == BuiltInObjects.DATABASE_OWNER
+                                    ? "have explicit members"
+                                    : "be a member of any role"));
+        }
+        if (role == member || isIn(member, role)) {
+            throw new SqlException(
+                    SqlState.INVALID_GRANT_OPERATION,
+                    "role \"%s\" is a member of role \"%s\""
+                            .formatted(get(role).name(), get(member).name()));
+        }
+        var known = membership(role, member);
+        if (known != null && (known.isAdmin() || !isAdmin)) {
+            ddl.notice(
+                    "role \"%s\" is already a member of role \"%s\""
+                            .formatted(get(member).name(), get(role).name()));
+            return;
+        }
+        ddl.put(new RoleMembership(role, member, ddl.owner(), isAdmin));
+    }
+
+    private void leave(int role, int member, boolean onlyAdmin) {
+        var known = membership(role, member);
+        if (known == null) {
+            ddl.warn(
+                    SqlState.WARNING,
+                    "role \"%s\" is not a member of role \"%s\""
+                            .formatted(get(member).name(), get(role).name()));
+        } else if (onlyAdmin) {
+            ddl.put(new RoleMembership(role, member, known.grantor(), false));
+        } else {
+            ddl.drop(known);
+        }
+    }
+
+    public void set(AlterRoleSetStmt statement) {
+        var role = statement.role();
+        int database = 0;
+        var name = statement.database();
+        if (name != null) {
+            database = ddl.view().requireDatabase(name).oid();
+        }
+        int oid = role == null ? 0 : ddl.role(role);
+        if (role != null) {
+            checkNotReserved(get(oid).name());
+        }
+        if (role == null && name != null) {
+            var _ = new DatabaseDdl(ddl).owned(name);
+        } else {
+            new RolePermissions(ddl).checkSettings(role == null ? null : get(oid));
+        }
+        set(database, oid, statement.setstmt());
+    }
+
+    private boolean mayReset(String name) {
+        var setting = SettingList.find(name);
+        return ddl.permissions().isSuperuser()
+                || setting == null
+                || setting.context() == Setting.Context.USER;
+    }
+
+    /// Checks that the current role may SET the parameter, or it could bypass that check through
+    /// its session defaults. A superuser can always reset a stored value.
+    private void checkSettable(String name, VariableSetStmt set) {
+        boolean isSuperuser = ddl.permissions().isSuperuser();
+        boolean isReset =
+                switch (set.kind()) {
+                    case RESET, DEFAULT, RESET_ALL -> true;
+                    case VALUE, CURRENT, MULTI -> false;
+                };
+        if (!isSuperuser || !(isReset || name.equalsIgnoreCase(AlterSystem.STANDBY_NAMES))) {
+            SettingRules.checkSettable(name, isSuperuser);
+        }
+    }
+
+    public void set(int database, int role, VariableSetStmt set) {
+        set(database, role, set, String.valueOf(set.name()));
+    }
+
+    /// @param key the name under which the value is stored
+    void set(int database, int role, VariableSetStmt set, String key) {
+        var values = new LinkedHashMap<String, String>();
+        RoleSettings known = null;
+        for (var object : ddl.view().objects()) {
+            if (object instanceof RoleSettings s && s.database() == database && s.role() == role) {
+                known = s;
+                values.putAll(s.values());
+            }
+        }
+        var name = set.name();
+        if (name != null && database != RoleSettings.SYSTEM) {
+            checkSettable(name, set);
+        }
+        switch (set.kind()) {
+            case RESET_ALL -> values.keySet().removeIf(this::mayReset);
+            case RESET, DEFAULT -> values.remove(key);
+            case VALUE -> {
+                var value = StoredSettings.value(set);
+                SettingRules.check(
+                        String.valueOf(name), value, text -> ddl.warn(SqlState.WARNING, text));
+                values.put(key, value);
+            }
+            case CURRENT ->
+                    values.put(
+                            key, String.valueOf(ddl.context.env().setting(String.valueOf(name))));
+            case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a role");
+        }
+        if (!values.isEmpty()) {
+            ddl.put(new RoleSettings(database, role, values));
+        } else if (known != null) {
+            ddl.drop(known);
+        }
+    }
+}

@@ -1,0 +1,357 @@
+package dev.mainstay.sql.ddl.routine;
+
+import dev.mainstay.sql.analyze.QualifiedName;
+import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.ObjectStmt.AlterFunctionStmt;
+import dev.mainstay.sql.ast.ObjectStmt.CreateFunctionStmt;
+import dev.mainstay.sql.ast.ObjectStmt.FunctionParameter;
+import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Routine.Parameter;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.RoutineDraft;
+import dev.mainstay.sql.ddl.RoutineNames;
+import dev.mainstay.sql.ddl.StandardBody;
+import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.ddl.index.FunctionIndexes;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.routine.RoutineExecutor;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE and ALTER of functions and procedures.
+public final class CreateRoutine {
+
+    private final DdlStatement ddl;
+    private final Set<Reference> references = new LinkedHashSet<>();
+
+    public CreateRoutine(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    public void run(CreateFunctionStmt statement) {
+        var draft =
+                draft(
+                        statement.funcname(),
+                        statement.isProcedure() ? RoutineKind.PROCEDURE : RoutineKind.FUNCTION,
+                        statement.parameters());
+        result(draft, statement.returnType());
+        new RoutineOptions(ddl, draft).set(statement.options());
+        RoutineSignatures.check(draft.build(), ddl.view());
+        body(draft, statement);
+        store(draft, statement.replace());
+    }
+
+    /// Begins a routine of any kind.
+    RoutineDraft draft(List<String> name, RoutineKind kind, List<FunctionParameter> parameters) {
+        var draft = new RoutineDraft();
+        draft.namespace = ddl.creationNamespace(name);
+        draft.name = name.getLast();
+        ddl.checkCreatable(draft.namespace, draft.name);
+        draft.kind = kind;
+        draft.owner = ddl.owner();
+        draft.parameters = parameters(parameters);
+        return draft;
+    }
+
+    /// Stores the routine. It depends on the draft's references, and on the types that this class
+    /// has resolved.
+    public void store(RoutineDraft draft, boolean mayReplace) {
+        references.addAll(draft.references);
+        draft.references = new ArrayList<>(references);
+        var known = findExisting(draft);
+        if (known != null) {
+            replace(mayReplace, draft, known);
+            return;
+        }
+        draft.oid = ddl.newOid();
+        put(draft);
+    }
+
+    private void put(RoutineDraft draft) {
+        var routine = draft.build();
+        // Stored before its body is checked, since it may call itself.
+        ddl.put(routine);
+        if (!draft.language.equals("internal")
+                && !"off".equals(ddl.context.env().setting("check_function_bodies"))) {
+            RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
+        }
+    }
+
+    private List<Parameter> parameters(List<FunctionParameter> written) {
+        var parameters = new ArrayList<Parameter>();
+        boolean hasDefault = false;
+        for (var parameter : written) {
+            ParameterMode mode =
+                    switch (parameter.mode()) {
+                        case DEFAULT, IN -> ParameterMode.IN;
+                        case OUT -> ParameterMode.OUT;
+                        case INOUT -> ParameterMode.INOUT;
+                        case VARIADIC -> ParameterMode.VARIADIC;
+                        case TABLE -> ParameterMode.TABLE;
+                    };
+            var name = parameter.name() == null ? "" : parameter.name();
+            checkNew(parameters, name, mode);
+            int type = type(parameter.argType());
+            String text = null;
+            var value = parameter.defexpr();
+            if (value != null) {
+                text = defaultOf(value, type);
+                hasDefault = true;
+            } else if (hasDefault && mode.isInput()) {
+                throw invalid(
+                        "input parameters after one with a default value must also have"
+                                + " defaults");
+            }
+            parameters.add(new Parameter(name, mode, type, text));
+        }
+        return parameters;
+    }
+
+    /// Only a pure input and a pure output may have the same name.
+    private static void checkNew(List<Parameter> before, String name, ParameterMode mode) {
+        for (var other : before) {
+            boolean clashes =
+                    (mode.isInput() && other.mode().isInput())
+                            || (mode.isOutput() && other.mode().isOutput());
+            if (clashes && !name.isEmpty() && other.name().equals(name)) {
+                throw invalid("parameter name \"" + name + "\" used more than once");
+            }
+        }
+    }
+
+    private String defaultOf(Expression value, int type) {
+        var stored = new StoredSqlWriter(ddl).parameter(value, type);
+        references.addAll(stored.references(0, 0));
+        return stored.text();
+    }
+
+    private static SqlException invalid(String message) {
+        return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
+    }
+
+    /// Resolves a type name. Errors have no position.
+    int type(TypeName written) {
+        try {
+            return used(written);
+        } catch (SqlException e) {
+            throw e.withoutPosition();
+        }
+    }
+
+    private int used(TypeName written) {
+        int type =
+                written.pctType()
+                        ? ofColumn(written)
+                        : TypeResolver.resolve(written, ddl.view()).type();
+        ddl.permissions().checkUsage(type);
+        var known = ddl.view().type(type);
+        if (known != null && Integer.compareUnsigned(type, CatalogKeys.FIRST_OID) >= 0) {
+            int named = known.isArray() ? known.element() : type;
+            references.add(new Reference(0, BuiltInObjects.CLASS_TYPE, named, 0));
+        }
+        return type;
+    }
+
+    /// Resolves `table.column%TYPE`.
+    private int ofColumn(TypeName written) {
+        var names = written.names();
+        var found = ddl.find(QualifiedName.ofParent(names, ddl.view()));
+        if (found == null) {
+            throw DdlErrors.noRelation(names.get(names.size() - 2));
+        }
+        var column = found.relation().column(names.getLast());
+        if (column == null) {
+            throw DdlErrors.noColumn(names.getLast(), found.name());
+        }
+        ddl.notice(
+                "type reference %s%%TYPE converted to %s"
+                        .formatted(
+                                String.join(".", names),
+                                new StoredSqlWriter(ddl).typeName(column.type())));
+        return column.type();
+    }
+
+    private void result(RoutineDraft draft, @Nullable TypeName written) {
+        var outputs = draft.parameters.stream().filter(p -> p.mode().isOutput()).toList();
+        int implied =
+                outputs.isEmpty()
+                        ? 0
+                        : outputs.size() == 1 && draft.kind == RoutineKind.FUNCTION
+                                ? outputs.getFirst().type()
+                                : Oids.RECORD;
+        if (written == null) {
+            if (implied == 0 && draft.kind == RoutineKind.FUNCTION) {
+                throw invalid("function result type must be specified");
+            }
+            draft.returnType = implied == 0 ? Oids.VOID : implied;
+            return;
+        }
+        draft.returnType = type(written);
+        draft.returnsSet = written.setof();
+        if (implied != 0 && implied != draft.returnType) {
+            throw invalid(
+                    "function result type must be %s because of OUT parameters"
+                            .formatted(new StoredSqlWriter(ddl).typeName(implied)));
+        }
+    }
+
+    private void body(RoutineDraft draft, CreateFunctionStmt statement) {
+        boolean hasSource =
+                statement.options().stream().anyMatch(option -> option.defname().equals("as"));
+        var standard = statement.sqlBody();
+        if (standard != null && draft.language.isEmpty()) {
+            draft.language = "sql";
+        }
+        if (draft.language.isEmpty()) {
+            throw invalid("no language specified");
+        }
+        switch (draft.language) {
+            case "sql", "plpgsql" -> {}
+            case "c", "internal" ->
+                    throw SqlException.unsupported("a function in the language " + draft.language);
+            default ->
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "language \"" + draft.language + "\" does not exist");
+        }
+        if (statement.options().stream()
+                .anyMatch(option ->
+                        option.defname().equals("as")
+                                && option.arg() instanceof DefElem.Names(var parts)
+                                && parts.size() > 1)) {
+            throw invalid("only one AS item needed for language \"" + draft.language + "\"");
+        }
+        if (standard == null) {
+            if (!hasSource) {
+                throw invalid("no function body specified");
+            }
+            return;
+        }
+        if (hasSource) {
+            throw invalid("duplicate function body specified");
+        }
+        if (!draft.language.equals("sql")) {
+            throw invalid("inline SQL function body only valid for language SQL");
+        }
+        var body = new StandardBody(ddl, draft.build());
+        draft.source = body.text(standard);
+        draft.isStandard = true;
+        references.addAll(body.references());
+    }
+
+    private @Nullable Routine findExisting(RoutineDraft draft) {
+        var wanted = draft.build().inputTypes();
+        for (var known : ProcedureCatalog.named(ddl.view(), draft.name)) {
+            if (known.namespace() == draft.namespace && known.argumentTypes().equals(wanted)) {
+                var routine = ddl.view().routine(known.oid());
+                if (routine == null) {
+                    throw duplicate(draft);
+                }
+                return routine;
+            }
+        }
+        return null;
+    }
+
+    private static SqlException duplicate(RoutineDraft draft) {
+        return new SqlException(
+                SqlState.DUPLICATE_FUNCTION,
+                "function \"" + draft.name + "\" already exists with same argument types");
+    }
+
+    private void replace(boolean mayReplace, RoutineDraft draft, Routine known) {
+        if (!mayReplace) {
+            throw duplicate(draft);
+        }
+        ddl.permissions().checkOwner(known);
+        if (known.kind() != draft.kind) {
+            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
+                    .withDetail(
+                            "\"%s\" is %s."
+                                    .formatted(
+                                            known.name(),
+                                            switch (known.kind()) {
+                                                case PROCEDURE -> "a procedure";
+                                                case AGGREGATE -> "an aggregate function";
+                                                case FUNCTION, WINDOW -> "a function";
+                                            }));
+        }
+        var problem = incompatibility(known, draft);
+        if (problem != null) {
+            throw invalid(problem)
+                    .withHint(
+                            "Use DROP %s %s first."
+                                    .formatted(
+                                            known.kind(), new RoutineNames(ddl).signature(known)));
+        }
+        draft.oid = known.oid();
+        draft.owner = known.owner();
+        put(draft);
+        new FunctionIndexes(ddl).rebuild(known, draft.build());
+    }
+
+    /// Returns the error message if the replacement changes something that callers rely on, else
+    /// null.
+    private static @Nullable String incompatibility(Routine known, RoutineDraft draft) {
+        if (known.returnType() != draft.returnType || known.returnsSet() != draft.returnsSet) {
+            return "cannot change return type of existing function";
+        }
+        var old = known.parameters();
+        if (known.returnType() == Oids.RECORD && !outputs(old).equals(outputs(draft.parameters))) {
+            return "cannot change return type of existing function";
+        }
+        var inputs = draft.parameters.stream().filter(Parameter::isInput).toList();
+        int at = 0;
+        for (var parameter : old) {
+            if (!parameter.isInput()) {
+                continue;
+            }
+            var next = inputs.get(at++);
+            if (!parameter.name().isEmpty() && !parameter.name().equals(next.name())) {
+                return "cannot change name of input parameter \"" + parameter.name() + "\"";
+            }
+            if (parameter.defaultText() != null && next.defaultText() == null) {
+                return "cannot remove parameter defaults from existing function";
+            }
+        }
+        return null;
+    }
+
+    private static List<String> outputs(List<Parameter> parameters) {
+        return parameters.stream()
+                .filter(parameter -> parameter.mode().isOutput())
+                .map(parameter -> parameter.name() + " " + parameter.type())
+                .toList();
+    }
+
+    public void run(AlterFunctionStmt statement) {
+        var routine = new RoutineNames(ddl).get(statement.objtype(), statement.func());
+        ddl.permissions().checkOwner(routine);
+        if (routine.kind() == RoutineKind.AGGREGATE) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "\""
+                            + String.join(".", statement.func().names())
+                            + "\" is an aggregate function");
+        }
+        var draft = new RoutineDraft(routine);
+        new RoutineOptions(ddl, draft).set(statement.actions());
+        ddl.put(draft.build());
+        new FunctionIndexes(ddl).rebuild(routine, draft.build());
+    }
+}

@@ -1,0 +1,130 @@
+package dev.mainstay.sql.ddl.routine;
+
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlPermissions;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.RoutineDraft;
+import dev.mainstay.sql.ddl.StoredSettings;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ParallelSafety;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.setting.SettingRules;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// The options of CREATE and ALTER FUNCTION.
+final class RoutineOptions {
+
+    /// The options that a procedure cannot have.
+    private static final Set<String> OF_FUNCTIONS =
+            Set.of(
+                    "volatility",
+                    "strict",
+                    "leakproof",
+                    "cost",
+                    "rows",
+                    "parallel",
+                    "support",
+                    "window");
+
+    private final DdlStatement ddl;
+    private final RoutineDraft draft;
+
+    RoutineOptions(DdlStatement ddl, RoutineDraft draft) {
+        this.ddl = ddl;
+        this.draft = draft;
+    }
+
+    void set(List<DefElem> options) {
+        var seen = new HashSet<String>();
+        for (var option : options) {
+            if (!option.defname().equals("set") && !seen.add(option.defname())) {
+                throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options")
+                        .at(option.location() + 1);
+            }
+            if (draft.kind == RoutineKind.PROCEDURE && OF_FUNCTIONS.contains(option.defname())) {
+                throw new SqlException(
+                                SqlState.INVALID_FUNCTION_DEFINITION,
+                                "invalid attribute in procedure definition")
+                        .at(option.location() + 1);
+            }
+            set(option);
+        }
+        if (!draft.rows.isEmpty() && !draft.returnsSet) {
+            throw DdlErrors.invalidParameter(
+                    "ROWS is not applicable when function does not return a set");
+        }
+    }
+
+    private void set(DefElem option) {
+        var text = String.valueOf(option.text());
+        boolean isTrue = text.equals("true");
+        switch (option.defname()) {
+            case "as" -> draft.source = text;
+            case "language" -> draft.language = text.toLowerCase(Locale.ROOT);
+            case "volatility" -> draft.volatility = Volatility.of(text.charAt(0));
+            case "strict" -> draft.isStrict = isTrue;
+            case "security" -> draft.isSecurityDefiner = isTrue;
+            case "leakproof" -> {
+                if (isTrue && !ddl.permissions().isSuperuser()) {
+                    throw DdlPermissions.denied("only superuser can define a leakproof function");
+                }
+                draft.isLeakproof = isTrue;
+            }
+            case "cost" -> draft.cost = positive("COST", text);
+            case "rows" -> draft.rows = positive("ROWS", text);
+            case "parallel" -> draft.parallel = parallel(text);
+            case "set" -> {
+                if (option.arg() instanceof VariableSetStmt setting) {
+                    set(setting);
+                }
+            }
+            case "window" -> throw SqlException.unsupported("a window function of your own");
+            default ->
+                    throw SqlException.unsupported(
+                            option.defname().toUpperCase(Locale.ROOT) + " of a function");
+        }
+    }
+
+    private static String positive(String option, String text) {
+        if (text.startsWith("-") || text.matches("[0.]*")) {
+            throw DdlErrors.invalidParameter(option + " must be positive");
+        }
+        return text;
+    }
+
+    private static ParallelSafety parallel(String text) {
+        return switch (text) {
+            case "safe", "unsafe", "restricted" -> ParallelSafety.of(text.charAt(0));
+            default ->
+                    throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
+        };
+    }
+
+    private void set(VariableSetStmt setting) {
+        var name = String.valueOf(setting.name());
+        if (!ddl.permissions().isSuperuser()) {
+            SettingRules.checkSettable(name, false);
+        }
+        switch (setting.kind()) {
+            case RESET_ALL -> draft.settings.clear();
+            case RESET, DEFAULT -> draft.settings.remove(name);
+            case VALUE -> {
+                var value = StoredSettings.value(setting);
+                SettingRules.check(name, value, text -> ddl.warn(SqlState.WARNING, text));
+                draft.settings.put(name, value);
+            }
+            case CURRENT ->
+                    draft.settings.put(name, String.valueOf(ddl.context.env().setting(name)));
+            case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a function");
+        }
+    }
+}

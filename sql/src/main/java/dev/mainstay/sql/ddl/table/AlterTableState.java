@@ -1,0 +1,446 @@
+package dev.mainstay.sql.ddl.table;
+
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.GeneratedNames;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.ddl.RowTypeUsers;
+import dev.mainstay.sql.ddl.StorageParameters;
+import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.ddl.SystemColumnNames;
+import dev.mainstay.sql.ddl.TableRebuild;
+import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
+import dev.mainstay.sql.ddl.index.ExclusionDdl;
+import dev.mainstay.sql.ddl.index.KeyConstraintDdl;
+import dev.mainstay.sql.ddl.replication.ReplicaIdentityDdl;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The state of one ALTER TABLE: the relation's draft, and the work on its rows that is due at the
+/// end. PostgreSQL's `AlteredTableInfo`.
+final class AlterTableState {
+
+    final DdlStatement ddl;
+    final GeneratedNames naming;
+
+    final AlterTablePasses queue = new AlterTablePasses();
+
+    /// The descriptor by which the rows are currently stored.
+    Relation before;
+
+    RelationDraft draft;
+
+    /// The expressions that compute changed columns from the old row; see [TableRewrite#rewrite].
+    final Map<Integer, Expr> values = new HashMap<>();
+
+    /// The constant values of new columns in old rows. They are stored only if the table is
+    /// rewritten anyway.
+    final Map<Integer, Expr> constants = new HashMap<>();
+
+    /// Whether the table must be rewritten.
+    boolean needsRewrite;
+
+    /// Whether PostgreSQL rewrites the table too.
+    boolean isRewrittenInPostgres;
+
+    final List<Index> newIndexes = new ArrayList<>();
+    final List<Relation.Constraint> unchecked = new ArrayList<>();
+    final List<Integer> notNull = new ArrayList<>();
+
+    AlterTableState(DdlStatement ddl, Relation relation) {
+        this.ddl = ddl;
+        this.naming = new GeneratedNames(ddl);
+        this.before = relation;
+        this.draft = new RelationDraft(relation);
+    }
+
+    /// Returns the column, or throws 42703.
+    Column column(String name) {
+        var column = draft.column(name);
+        if (column == null) {
+            SystemColumnNames.checkNotSystem("alter", name);
+            throw DdlErrors.noColumn(name, draft.name);
+        }
+        return column;
+    }
+
+    void apply(AlterTableCmd action) {
+        switch (action) {
+            case AlterTableCmd.AddColumn add -> new AddColumn(this).run(add);
+            case AlterTableCmd.AlterColumnType type -> new AlterColumnType(this).run(type);
+            case AlterTableCmd.DropColumn drop -> dropColumn(drop);
+            case AlterTableCmd.AddConstraint(var constraint) ->
+                    withoutErrorPosition(() -> add(constraint));
+            case AlterTableCmd.DropConstraint drop -> dropConstraint(drop);
+            case AlterTableCmd.ValidateConstraint(var name) -> validate(name);
+            case AlterTableCmd.AlterConstraint alter -> alter(alter);
+            case AlterTableCmd.SetNotNull(var name) -> setNotNull(column(name));
+            case AlterTableCmd.DropNotNull(var name) -> dropNotNull(column(name));
+            case AlterTableCmd.ColumnDefault _,
+                    AlterTableCmd.DropExpression _,
+                    AlterTableCmd.SetStatistics _,
+                    AlterTableCmd.ColumnOptions _,
+                    AlterTableCmd.SetStorage _,
+                    AlterTableCmd.SetCompression _,
+                    AlterTableCmd.AddIdentity _,
+                    AlterTableCmd.SetIdentity _,
+                    AlterTableCmd.DropIdentity _ ->
+                    new ColumnActions(this).apply(action);
+            case AlterTableCmd.ChangeOwner(var role) -> {
+                store();
+                ddl.permissions().checkNewOwner(ddl.role(role), draft.namespace);
+                new SequenceDdl(ddl).changeOwner(draft.build(), ddl.role(role));
+                reload();
+            }
+            case AlterTableCmd.RelOptions(var options, var isReset) ->
+                    draft.options =
+                            StorageParameters.ofRelation(draft.kind)
+                                    .change(draft.options, options, isReset);
+            case AlterTableCmd.SetLogged(var isLogged) -> {
+                if (!isLogged) {
+                    new ReplicaIdentityDdl(ddl, draft).checkMayBeUnlogged();
+                }
+                draft.isUnlogged = !isLogged;
+            }
+            case AlterTableCmd.ReplicaIdentity identity ->
+                    new ReplicaIdentityDdl(ddl, draft).set(identity);
+            case AlterTableCmd.DropOids _ -> {}
+            case AlterTableCmd.AddInherit(var parent) ->
+                    new ParentLinks(ddl, draft).inherit(parent);
+            case AlterTableCmd.DropInherit(var parent) ->
+                    new ParentLinks(ddl, draft).disinherit(parent);
+            case AlterTableCmd.SwitchTrigger(var what, var name) -> {
+                new TableFlagDdl(ddl, draft).switchForeignKeys(what);
+                TriggerDdl.setFiring(draft, what, name);
+            }
+            case AlterTableCmd.ClusterOn(var name) -> draft.clusterOn(name);
+            case AlterTableCmd.RowSecurity(var what) -> PolicyDdl.setSwitch(draft, what);
+            default -> new InapplicableActions().apply(action);
+        }
+    }
+
+    /// Runs an action and strips the position from its errors, as clients expect of ALTER TABLE.
+    static void withoutErrorPosition(Runnable action) {
+        try {
+            action.run();
+        } catch (SqlException e) {
+            throw e.withoutPosition();
+        }
+    }
+
+    /// Stores the draft, so that other DDL code sees the changes so far.
+    private void store() {
+        ddl.put(draft.build());
+    }
+
+    /// Stores the draft, and then the sequences that its new columns own.
+    void store(List<Relation> sequences) {
+        if (!sequences.isEmpty()) {
+            store();
+            sequences.forEach(ddl::put);
+        }
+    }
+
+    /// Reloads the draft after other DDL code has changed the relation.
+    private void reload() {
+        var now = ddl.view().relation(draft.oid);
+        if (now == null) {
+            throw new IllegalStateException(draft.name + " is gone");
+        }
+        draft = new RelationDraft(now);
+        if (now.storage() != before.storage()) {
+            before = now;
+        }
+    }
+
+    private void dropColumn(AlterTableCmd.DropColumn action) {
+        var column = draft.column(action.name());
+        if (column == null) {
+            SystemColumnNames.checkNotSystem("drop", action.name());
+            var error = DdlErrors.noColumn(action.name(), draft.name);
+            if (!action.missingOk()) {
+                throw error;
+            }
+            ddl.notice(error.getMessage() + ", skipping");
+            return;
+        }
+        new RowTypeUsers(ddl, draft.rowType).check(draft);
+        drop(ObjectDependencies.relation(draft.oid, column.number()), action.behavior());
+    }
+
+    void drop(ObjectAddress node, DropBehavior behavior) {
+        store();
+        new ObjectRemoval(ddl).drop(List.of(node), behavior);
+        reload();
+    }
+
+    private void dropConstraint(AlterTableCmd.DropConstraint action) {
+        for (var constraint : draft.constraints) {
+            if (constraint.name().equals(action.name())) {
+                drop(
+                        new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0),
+                        action.behavior());
+                return;
+            }
+        }
+        var error = noConstraint(action.name());
+        if (!action.missingOk()) {
+            throw error;
+        }
+        ddl.notice(error.getMessage() + ", skipping");
+    }
+
+    private SqlException noConstraint(String name) {
+        return new SqlException(
+                SqlState.UNDEFINED_OBJECT,
+                "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, draft.name));
+    }
+
+    private void add(Constraint constraint) {
+        switch (constraint.contype()) {
+            case PRIMARY, UNIQUE -> {
+                if (constraint.indexname() != null) {
+                    new KeyFromIndex(this).run(constraint);
+                    return;
+                }
+                key(constraint);
+            }
+            case CHECK -> check(new CheckConstraintDdl(ddl, naming).add(draft, constraint));
+            case FOREIGN -> {
+                var key = constraint.fk();
+                check(
+                        new ForeignKeyDdl(ddl, naming)
+                                .add(draft, constraint, key == null ? List.of() : key.fkAttrs()));
+            }
+            case EXCLUSION -> newIndexes.add(new ExclusionDdl(ddl, naming).add(draft, constraint));
+            default -> throw new IllegalArgumentException(constraint.contype().toString());
+        }
+    }
+
+    private void key(Constraint constraint) {
+        var nullable = new ArrayList<Integer>();
+        for (var name : constraint.keys()) {
+            var column = draft.column(name);
+            if (column != null && !column.isNotNull()) {
+                nullable.add(column.number());
+            }
+        }
+        var index = new KeyConstraintDdl(ddl, naming).addToExisting(draft, constraint);
+        notNull.addAll(index.isPrimary() ? nullable : List.of());
+        build(index);
+    }
+
+    /// Has the rows put into a new index of the draft at the end.
+    void build(Index index) {
+        if (index.holdsRows()) {
+            needsRewrite = true;
+        } else {
+            newIndexes.add(index);
+        }
+    }
+
+    void check(Relation.Constraint constraint) {
+        if (constraint.isValidated() && !isOverNulls(constraint)) {
+            unchecked.add(constraint);
+        }
+    }
+
+    private void validate(String name) {
+        for (int i = 0; i < draft.constraints.size(); i++) {
+            var constraint = draft.constraints.get(i);
+            if (constraint.name().equals(name)) {
+                if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                        && constraint.kind() != ConstraintKind.CHECK) {
+                    throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            ("constraint \"%s\" of relation \"%s\" is not a foreign key or check"
+                                            + " constraint")
+                                    .formatted(name, draft.name));
+                }
+                if (!constraint.isValidated()) {
+                    var key = constraint.foreign();
+                    if (key != null) {
+                        ddl.locks.lockShared(ddl.current(key.table()), TableLockMode.ROW_SHARE);
+                    }
+                    var changed = new ConstraintDraft(constraint);
+                    changed.isValidated = true;
+                    var valid = changed.build();
+                    ReferencedPartitions.setDeferral(draft, valid.oid(), valid);
+                    unchecked.add(valid);
+                }
+                return;
+            }
+        }
+        throw noConstraint(name);
+    }
+
+    private void alter(AlterTableCmd.AlterConstraint action) {
+        for (int i = 0; i < draft.constraints.size(); i++) {
+            var constraint = draft.constraints.get(i);
+            if (constraint.name().equals(action.name())) {
+                if (constraint.kind() != ConstraintKind.FOREIGN_KEY) {
+                    throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
+                                    .formatted(action.name(), draft.name));
+                }
+                var changed = new ConstraintDraft(constraint);
+                changed.isDeferrable = action.attributes().deferrable();
+                changed.isDeferred = action.attributes().initdeferred();
+                ReferencedPartitions.setDeferral(draft, constraint.oid(), changed.build());
+                return;
+            }
+        }
+        throw noConstraint(action.name());
+    }
+
+    void setNotNull(Column column) {
+        if (!column.isNotNull()) {
+            draft.change(column, changed -> changed.withNotNull(true));
+            notNull.add(column.number());
+        }
+    }
+
+    private void dropNotNull(Column column) {
+        if (column.identity() != IdentityKind.NONE) {
+            throw DdlErrors.syntax(
+                    "column \"%s\" of relation \"%s\" is an identity column"
+                            .formatted(column.name(), draft.name));
+        }
+        var primary = draft.primary();
+        if (primary != null
+                && primary.parts().stream().anyMatch(part -> part.column() == column.number())) {
+            throw DdlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
+        }
+        new ReplicaIdentityDdl(ddl, draft).checkMayBeNull(column);
+        draft.change(column, changed -> changed.withNotNull(false));
+    }
+
+    /// Stores the descriptor, then rewrites the table or fills its new indexes, and validates
+    /// constraints.
+    void finish() {
+        finishRows().run();
+    }
+
+    /// Does the same as [#finish], but returns the validation of the foreign keys over changed
+    /// columns.
+    Runnable finishRows() {
+        // Under another collation, a key may no longer equal its parent's.
+        var changed =
+                before.columns().stream()
+                        .filter(column ->
+                                values.containsKey(column.number())
+                                        || column.collation()
+                                                != draft.columns
+                                                        .get(column.number() - 1)
+                                                        .collation())
+                        .map(Column::number)
+                        .toList();
+        var keys =
+                new ForeignKeyDdl(ddl, naming)
+                        .lockKeysOver(draft.build(), changed, TableLockMode.SHARE_ROW_EXCLUSIVE);
+        Relation after;
+        if (needsRewrite && before.storage() != 0) {
+            constants.forEach(values::putIfAbsent);
+            var rebuild = new TableRebuild(ddl);
+            after =
+                    isRewrittenInPostgres
+                            ? rebuild.runAsInPostgres(before, draft, values)
+                            : rebuild.run(before, draft, values);
+        } else {
+            after = draft.build();
+            ddl.put(after);
+            checkNotNull(after);
+            for (var index : newIndexes) {
+                ddl.fill(after, index, "CREATE INDEX");
+            }
+        }
+        for (var constraint : unchecked) {
+            ddl.rewrite().check(ddl.rewriteContext(), after, constraint);
+        }
+        return () ->
+                keys.forEach(key ->
+                        ddl.rewrite()
+                                .check(
+                                        ddl.rewriteContext(),
+                                        ddl.current(key.child()),
+                                        key.constraint()));
+    }
+
+    private void checkNotNull(Relation table) {
+        if (before.storage() == 0 || notNull.isEmpty()) {
+            return;
+        }
+        // A valid CHECK proves what would otherwise take a scan.
+        for (var check : table.constraints()) {
+            var text = check.expression();
+            if (text != null
+                    && check.isValidated()
+                    && unchecked.stream().noneMatch(c -> c.oid() == check.oid())) {
+                var condition =
+                        new StoredSqlWriter(ddl)
+                                .reanalyze(text, table, DdlExpressionKind.CHECK)
+                                .expression();
+                notNull.removeIf(column -> excludesNull(condition, column));
+            }
+        }
+        if (!notNull.isEmpty()) {
+            ddl.rewrite().checkNotNull(ddl.rewriteContext(), table, notNull);
+        }
+    }
+
+    /// Returns whether a condition is false for every row in which the column is null.
+    private static boolean excludesNull(Expr condition, int column) {
+        return switch (condition) {
+            case Expr.NullTest test -> test.isNot() && isColumn(test, column);
+            case Expr.Bool bool ->
+                    switch (bool.kind()) {
+                        case AND ->
+                                bool.arguments().stream()
+                                        .anyMatch(part -> excludesNull(part, column));
+                        case OR ->
+                                bool.arguments().stream()
+                                        .allMatch(part -> excludesNull(part, column));
+                        case NOT ->
+                                bool.arguments().getFirst() instanceof Expr.NullTest test
+                                        && !test.isNot()
+                                        && isColumn(test, column);
+                    };
+            default -> false;
+        };
+    }
+
+    private static boolean isColumn(Expr.NullTest test, int column) {
+        return test.argument() instanceof Expr.Var variable && variable.attribute() == column;
+    }
+
+    /// Returns whether a foreign key is over new columns that are null in all rows.
+    private boolean isOverNulls(Relation.Constraint constraint) {
+        return constraint.foreign() != null
+                && constraint.columns().stream()
+                        .allMatch(number ->
+                                number > before.columns().size()
+                                        && !values.containsKey(number)
+                                        && draft.columns.get(number - 1).defaultText() == null
+                                        && draft.columns.get(number - 1).missing() == null);
+    }
+}

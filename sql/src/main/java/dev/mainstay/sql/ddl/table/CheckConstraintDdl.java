@@ -1,0 +1,90 @@
+package dev.mainstay.sql.ddl.table;
+
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.TableElement;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.GeneratedNames;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// CHECK constraints of tables.
+final class CheckConstraintDdl {
+
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+
+    CheckConstraintDdl(DdlStatement ddl, GeneratedNames naming) {
+        this.ddl = ddl;
+        this.naming = naming;
+    }
+
+    Relation.Constraint add(RelationDraft table, Constraint constraint) {
+        var written = constraint.rawExpr();
+        if (written == null) {
+            throw new IllegalStateException("CHECK without an expression");
+        }
+        var condition =
+                new StoredSqlWriter(ddl).condition(written, table.build(), DdlExpressionKind.CHECK);
+        return add(table, constraint.conname(), condition, constraint.attributes());
+    }
+
+    /// @param name null to generate one
+    Relation.Constraint add(
+            RelationDraft table,
+            @Nullable String name,
+            StoredSqlWriter.Stored condition,
+            TableElement.Attributes attributes) {
+        var merged =
+                new InheritedColumns(ddl, table)
+                        .mergeLocalCheck(name, condition.text(), attributes.isNoInherit());
+        if (merged != null) {
+            return merged;
+        }
+        var columns = condition.columns();
+        var draft =
+                new ConstraintDraft(ddl.newOid(), name(table, name, columns), ConstraintKind.CHECK);
+        draft.columns = columns;
+        draft.expression = condition.text();
+        draft.isValidated = !attributes.skipValidation();
+        draft.isNoInherit = attributes.isNoInherit();
+        var added = draft.build();
+        table.constraints.add(added);
+        table.refer(added.oid(), condition.references(added.oid(), table.oid));
+        return added;
+    }
+
+    private String name(RelationDraft table, @Nullable String given, List<Integer> columns) {
+        if (given == null) {
+            var column = columns.size() == 1 ? table.columns.get(columns.getFirst() - 1) : null;
+            return naming.constraint(
+                    table.name,
+                    column == null ? null : column.name(),
+                    "check",
+                    table.namespace,
+                    names(table));
+        }
+        for (var other : table.constraints) {
+            if (other.name().equals(given)) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_OBJECT,
+                        other.kind() == ConstraintKind.CHECK
+                                ? "check constraint \"" + given + "\" already exists"
+                                : "constraint \"%s\" for relation \"%s\" already exists"
+                                        .formatted(given, table.name));
+            }
+        }
+        return given;
+    }
+
+    static List<String> names(RelationDraft table) {
+        return table.constraints.stream().map(Relation.Constraint::name).toList();
+    }
+}

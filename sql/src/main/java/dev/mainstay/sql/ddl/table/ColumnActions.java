@@ -1,0 +1,230 @@
+package dev.mainstay.sql.ddl.table;
+
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.ddl.ColumnDraft;
+import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.StorageParameters;
+import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.system.ObjectDependencies;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+
+/// The actions of ALTER COLUMN that do not touch rows: defaults, identity and storage settings.
+final class ColumnActions {
+
+    private final AlterTableState table;
+    private final DdlStatement ddl;
+
+    ColumnActions(AlterTableState table) {
+        this.table = table;
+        this.ddl = table.ddl;
+    }
+
+    void apply(AlterTableCmd action) {
+        switch (action) {
+            case AlterTableCmd.ColumnDefault change ->
+                    AlterTableState.withoutErrorPosition(() -> setDefault(change));
+            case AlterTableCmd.DropExpression drop -> dropExpression(drop);
+            case AlterTableCmd.SetStatistics(var name, _, int value) ->
+                    set(
+                            table.column(String.valueOf(name)),
+                            "statistics",
+                            value < 0 ? null : "" + value);
+            case AlterTableCmd.SetStorage(var name, var storage) -> {
+                var letter = storage.toLowerCase(Locale.ROOT).charAt(0);
+                set(
+                        table.column(name),
+                        "storage",
+                        String.valueOf(letter == 'e' ? letter(storage) : letter));
+            }
+            case AlterTableCmd.SetCompression(var name, var method) ->
+                    set(
+                            table.column(name),
+                            "compression",
+                            method.equals("default") ? null : method);
+            case AlterTableCmd.ColumnOptions(var name, var options, var isReset) -> {
+                var column = table.column(name);
+                table.draft.change(
+                        column,
+                        draft -> {
+                            draft.settings =
+                                    StorageParameters.COLUMN.change(
+                                            column.settings(), options, isReset);
+                            return draft;
+                        });
+            }
+            case AlterTableCmd.AddIdentity add -> addIdentity(add);
+            case AlterTableCmd.SetIdentity set -> setIdentity(set);
+            case AlterTableCmd.DropIdentity drop -> dropIdentity(drop);
+            default -> throw new IllegalArgumentException(action.toString());
+        }
+    }
+
+    /// Returns the `attstorage` letter of EXTERNAL or EXTENDED.
+    private static char letter(String storage) {
+        return storage.equalsIgnoreCase("extended") ? 'x' : 'e';
+    }
+
+    private void set(
+            Column column, String setting, @org.jspecify.annotations.Nullable String value) {
+        var settings = new HashMap<>(column.settings());
+        if (value == null) {
+            settings.remove(setting);
+        } else {
+            settings.put(setting, value);
+        }
+        table.draft.change(
+                column,
+                draft -> {
+                    draft.settings = settings;
+                    return draft;
+                });
+    }
+
+    private void setDefault(AlterTableCmd.ColumnDefault action) {
+        var column = table.column(action.name());
+        var written = action.def();
+        if (column.identity() != IdentityKind.NONE) {
+            var error =
+                    DdlErrors.syntax(
+                            "column \"%s\" of relation \"%s\" is an identity column"
+                                    .formatted(column.name(), table.draft.name));
+            throw written == null
+                    ? error.withHint("Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.")
+                    : error;
+        }
+        if (column.isGenerated()) {
+            var error =
+                    DdlErrors.syntax(
+                            "column \"%s\" of relation \"%s\" is a generated column"
+                                    .formatted(column.name(), table.draft.name));
+            throw written == null
+                    ? error.withHint(
+                            "Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.")
+                    : error;
+        }
+        if (written == null) {
+            table.draft.change(column, changed -> changed.withDefault(null));
+            table.draft.refer(column.number(), List.of());
+        } else {
+            var value = new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), null);
+            ColumnDdl.setDefault(table.draft, column, value);
+        }
+    }
+
+    private void dropExpression(AlterTableCmd.DropExpression action) {
+        var column = table.column(action.name());
+        if (!column.isGenerated()) {
+            var message =
+                    "column \"%s\" of relation \"%s\" is not a stored generated column"
+                            .formatted(column.name(), table.draft.name);
+            if (!action.missingOk()) {
+                throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
+            }
+            ddl.notice(message + ", skipping");
+            return;
+        }
+        table.draft.change(
+                column,
+                changed -> {
+                    changed.isGenerated = false;
+                    return changed.withDefault(null);
+                });
+        table.draft.refer(column.number(), List.of());
+    }
+
+    private SqlException state(Column column, String what) {
+        return new SqlException(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "column \"%s\" of relation \"%s\" %s"
+                        .formatted(column.name(), table.draft.name, what));
+    }
+
+    private void addIdentity(AlterTableCmd.AddIdentity action) {
+        var column = table.column(action.name());
+        SequenceOptions.checkType(column.type(), true);
+        if (!column.isNotNull()) {
+            throw state(column, "must be declared NOT NULL before identity can be added");
+        }
+        if (column.identity() != IdentityKind.NONE) {
+            throw state(column, "is already an identity column");
+        }
+        if (column.defaultText() != null) {
+            throw state(column, "already has a default value");
+        }
+        var options = new SequenceOptions(ddl, action.def().options(), true);
+        var sequence =
+                new SequenceDdl(ddl)
+                        .create(
+                                table.draft,
+                                column.name(),
+                                column.number(),
+                                options,
+                                column.type(),
+                                table.naming);
+        table.draft.change(column, changed -> changed.withIdentity(action.def().generatedWhen()));
+        table.store(List.of(sequence));
+    }
+
+    private Relation sequence(Column column) {
+        var sequence = new SequenceDdl(ddl).of(table.draft.oid, column.number());
+        if (sequence == null) {
+            throw new IllegalStateException("no sequence behind " + column.name());
+        }
+        return sequence;
+    }
+
+    private void setIdentity(AlterTableCmd.SetIdentity action) {
+        var column = table.column(action.name());
+        if (column.identity() == IdentityKind.NONE) {
+            throw state(column, "is not an identity column");
+        }
+        var options = new java.util.ArrayList<DefElem>();
+        for (var option : action.options()) {
+            if (option.defname().equals("generated")) {
+                IdentityKind kind = IdentityKind.of(String.valueOf(option.text()).charAt(0));
+                table.draft.change(column, changed -> changed.withIdentity(kind));
+            } else {
+                options.add(option);
+            }
+        }
+        if (!options.isEmpty()) {
+            var sequence = sequence(column);
+            ddl.put(new SequenceDdl(ddl).alter(sequence, new SequenceOptions(ddl, options, true)));
+        }
+    }
+
+    private void dropIdentity(AlterTableCmd.DropIdentity action) {
+        var column = table.column(action.name());
+        if (column.identity() == IdentityKind.NONE) {
+            var error = state(column, "is not an identity column");
+            if (!action.missingOk()) {
+                throw error;
+            }
+            ddl.notice(error.getMessage() + ", skipping");
+            return;
+        }
+        var sequence = sequence(column);
+        var owned = sequence.sequence();
+        table.draft.change(column, changed -> changed.withIdentity(IdentityKind.NONE));
+        if (owned != null) {
+            // The sequence can be dropped only once no column owns it.
+            var alone = SequenceDdl.withOwner(sequence, owned, 0, 0);
+            ddl.put(alone);
+            new ObjectRemoval(ddl)
+                    .drop(
+                            List.of(ObjectDependencies.relation(alone.oid(), 0)),
+                            DropBehavior.RESTRICT);
+        }
+    }
+}

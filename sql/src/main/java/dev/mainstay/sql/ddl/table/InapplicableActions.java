@@ -1,0 +1,34 @@
+package dev.mainstay.sql.ddl.table;
+
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// The actions of ALTER TABLE about features that do not exist here. An action that asks for the
+/// current state does nothing; the others are refused.
+final class InapplicableActions {
+
+    void apply(AlterTableCmd action) {
+        switch (action) {
+            case AlterTableCmd.SetTableSpace(var name) -> {
+                if (!name.equals("pg_default")) {
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "tablespace \"" + name + "\" does not exist");
+                }
+            }
+            case AlterTableCmd.SetAccessMethod(var name) -> {
+                if (!name.equals("heap")) {
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "access method \"" + name + "\" does not exist");
+                }
+            }
+
+            case AlterTableCmd.OfType _ -> throw SqlException.unsupported("ALTER TABLE … OF");
+
+            case AlterTableCmd.GenericOptions _ -> throw SqlException.unsupported("OPTIONS");
+            default -> throw new IllegalArgumentException(action.toString());
+        }
+    }
+}

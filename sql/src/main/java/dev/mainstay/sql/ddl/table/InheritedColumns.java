@@ -1,0 +1,246 @@
+package dev.mainstay.sql.ddl.table;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.ddl.ColumnDraft;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a child the columns and checks of its parents, and merges them with those of the same
+/// name. PostgreSQL's counterpart is `MergeAttributes`.
+final class InheritedColumns {
+    private final DdlStatement ddl;
+    private final RelationDraft child;
+
+    InheritedColumns(DdlStatement ddl, RelationDraft child) {
+        this.ddl = ddl;
+        this.child = child;
+    }
+
+    /// Appends a parent's column. Call [#copyDefault] once the columns that its expression names
+    /// exist.
+    Column add(Column column) {
+        var copy = new ColumnDraft(child.columns.size() + 1, column.name(), column.type());
+        copy.typmod = column.typmod();
+        copy.isNotNull = column.isNotNull();
+        copy.isGenerated = column.isGenerated();
+        copy.collation = column.collation();
+        copy.dimensions = column.dimensions();
+        var settings = new HashMap<>(column.settings());
+        settings.keySet().retainAll(Set.of("storage", "compression"));
+        copy.settings = Map.copyOf(settings);
+        child.columns.add(copy.build());
+        child.inheritedOnly.add(copy.number);
+        return child.columns.getLast();
+    }
+
+    void copyDefault(Relation parent, Column column) {
+        var own = requireNonNull(child.column(column.name()));
+        child.change(own, draft -> draft.withDefault(column.defaultText()));
+        copyReferences(parent, column.number(), own.number());
+    }
+
+    /// Gives a part of the child the dependencies of a part of the parent.
+    void copyReferences(Relation parent, int part, int copy) {
+        var copied = new ArrayList<Reference>();
+        for (var used : parent.references()) {
+            if (used.dependent() == part) {
+                boolean isOwn =
+                        used.catalog() == BuiltInObjects.CLASS_RELATION
+                                && used.object() == parent.oid()
+                                && used.column() > 0;
+                copied.add(
+                        new Reference(
+                                copy,
+                                used.catalog(),
+                                isOwn ? child.oid : used.object(),
+                                isOwn ? number(parent, used.column()) : used.column()));
+            }
+        }
+        child.refer(copy, copied);
+    }
+
+    /// Returns the child's number of a parent's column.
+    int number(Relation parent, int column) {
+        return requireNonNull(child.column(parent.column(column).name())).number();
+    }
+
+    List<Integer> numbers(Relation parent, List<Integer> columns) {
+        return columns.stream().map(column -> number(parent, column)).toList();
+    }
+
+    /// Returns the number for a column that a new table defines: that of the inherited column of
+    /// the same name, or the next one.
+    int numberFor(String name) {
+        var known = child.column(name);
+        if (known != null && !child.inheritedOnly.contains(known.number())) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_COLUMN, "column \"" + name + "\" specified more than once");
+        }
+        return known == null ? child.columns.size() + 1 : known.number();
+    }
+
+    /// Stores a column that has its number from [#numberFor].
+    void putLocal(Column local) {
+        if (local.number() > child.columns.size()) {
+            child.columns.add(local);
+            return;
+        }
+        var inherited = child.columns.get(local.number() - 1);
+        ddl.notice("merging column \"" + local.name() + "\" with inherited definition");
+        checkSameType("column", inherited, local);
+        if (inherited.isGenerated()
+                && (local.isGenerated() || local.identity() != IdentityKind.NONE)) {
+            throw new SqlException(
+                    SqlState.INVALID_COLUMN_DEFINITION,
+                    local.isGenerated()
+                            ? "child column \"%s\" specifies generation expression"
+                                    .formatted(local.name())
+                            : "column \"%s\" inherits from generated column but specifies identity"
+                                    .formatted(local.name()));
+        }
+        var merged = new ColumnDraft(local);
+        merged.isNotNull |= inherited.isNotNull();
+        merged.isGenerated |= inherited.isGenerated();
+        var settings = new HashMap<>(inherited.settings());
+        settings.putAll(local.settings());
+        merged.settings = Map.copyOf(settings);
+        child.columns.set(local.number() - 1, merged.build());
+        child.inheritedOnly.remove(local.number());
+    }
+
+    /// @param subject how the error calls the column
+    void checkSameType(String subject, Column known, Column other) {
+        if (known.type() != other.type() || known.typmod() != other.typmod()) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "%s \"%s\" has a type conflict".formatted(subject, known.name()))
+                    .withDetail(typeName(known) + " versus " + typeName(other));
+        }
+        if (known.collation() != other.collation()) {
+            throw new SqlException(
+                    SqlState.COLLATION_MISMATCH,
+                    "%s \"%s\" has a collation conflict".formatted(subject, known.name()));
+        }
+    }
+
+    private String typeName(Column column) {
+        return TypeNames.format(requireNonNull(ddl.view().type(column.type())), column.typmod());
+    }
+
+    /// Refuses an existing column of the child that cannot stand for a parent's.
+    void checkMatches(Column own, Column column) {
+        var start = "child table \"%s\" has different ".formatted(child.name);
+        if (own.type() != column.type() || own.typmod() != column.typmod()) {
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH, start + "type for column \"" + own.name() + "\"");
+        }
+        if (own.collation() != column.collation()) {
+            throw new SqlException(
+                    SqlState.COLLATION_MISMATCH,
+                    start + "collation for column \"" + own.name() + "\"");
+        }
+    }
+
+    @Nullable Constraint constraint(String name) {
+        return child.constraints.stream()
+                .filter(one -> one.name().equals(name))
+                .findAny()
+                .orElse(null);
+    }
+
+    /// Adds a parent's check, and returns the copy.
+    Constraint addCheck(Relation parent, Constraint check, boolean isValidated) {
+        var copy = new ConstraintDraft(ddl.newOid(), check.name(), ConstraintKind.CHECK);
+        copy.columns = numbers(parent, check.columns());
+        copy.expression = check.expression();
+        copy.isNoInherit = false;
+        copy.isValidated = isValidated;
+        child.constraints.add(copy.build());
+        child.inheritedOnly.add(copy.oid);
+        copyReferences(parent, check.oid(), copy.oid);
+        return child.constraints.getLast();
+    }
+
+    /// Returns the inherited check with which a check that the child defines merges, or null.
+    @Nullable Constraint mergeLocalCheck(
+            @Nullable String name, String expression, boolean isNoInherit) {
+        var known = name == null ? null : constraint(name);
+        if (known == null || !child.inheritedOnly.contains(known.oid())) {
+            return null;
+        }
+        if (!expression.equals(known.expression())) {
+            throw exists(known);
+        }
+        if (isNoInherit) {
+            throw conflict(known, "inherited");
+        }
+        ddl.notice("merging constraint \"" + name + "\" with inherited definition");
+        if (child.bound == null) {
+            child.inheritedOnly.remove(known.oid());
+        }
+        return known;
+    }
+
+    /// Merges a check that a parent has gained with the child's constraint of the same name.
+    void mergeInheritedCheck(Constraint own, Constraint check) {
+        if (!Objects.equals(own.expression(), check.expression())) {
+            throw exists(own);
+        }
+        if (own.isNoInherit()) {
+            throw conflict(own, "non-inherited");
+        }
+        if (check.isValidated() && !own.isValidated()) {
+            throw conflict(own, "NOT VALID");
+        }
+        ddl.notice("merging constraint \"" + own.name() + "\" with inherited definition");
+        if (child.bound != null) {
+            child.inheritedOnly.add(own.oid());
+        }
+    }
+
+    private SqlException exists(Constraint known) {
+        return new SqlException(
+                SqlState.DUPLICATE_OBJECT,
+                "constraint \"%s\" for relation \"%s\" already exists"
+                        .formatted(known.name(), child.name));
+    }
+
+    private SqlException conflict(Constraint known, String kind) {
+        return new SqlException(
+                SqlState.INVALID_OBJECT_DEFINITION,
+                "constraint \"%s\" conflicts with %s constraint on relation \"%s\""
+                        .formatted(known.name(), kind, child.name));
+    }
+
+    /// Makes the columns and checks local that no parent passes down any longer.
+    void keepOrphans() {
+        var now = child.build();
+        child.columns.stream()
+                .filter(column ->
+                        InheritanceTree.columnSources(ddl.view(), now, column.name()) == 0)
+                .forEach(column -> child.inheritedOnly.remove(column.number()));
+        child.constraints.stream()
+                .filter(check -> InheritanceTree.checkSources(ddl.view(), now, check.name()) == 0)
+                .forEach(check -> child.inheritedOnly.remove(check.oid()));
+    }
+}

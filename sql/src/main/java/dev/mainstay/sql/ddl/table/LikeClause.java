@@ -1,0 +1,278 @@
+package dev.mainstay.sql.ddl.table;
+
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.TableElement.LikeOption;
+import dev.mainstay.sql.ast.TableElement.TableLikeClause;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.ddl.ColumnDraft;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.GeneratedNames;
+import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.system.IndexColumns;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// `LIKE other [INCLUDING …]` in CREATE TABLE.
+final class LikeClause {
+
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+    private final TableLikeClause clause;
+    private final Relation source;
+
+    /// The new table's columns by the numbers of the source's.
+    private final Map<Integer, Integer> columns = new HashMap<>();
+
+    /// The new table's indexes and constraints by the oids of the source's.
+    private final Map<Integer, Integer> copies = new LinkedHashMap<>();
+
+    LikeClause(DdlStatement ddl, GeneratedNames naming, TableLikeClause clause) {
+        this.ddl = ddl;
+        this.naming = naming;
+        this.clause = clause;
+        var found = ddl.get(clause.relation());
+        this.source = found.relation();
+        if (found.kind() == RelationKind.SEQUENCE) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "relation \"" + found.name() + "\" is invalid in LIKE clause")
+                    .at(clause.relation().location() + 1);
+        }
+        ddl.permissions().checkRead(source);
+        if (Integer.compareUnsigned(source.oid(), CatalogKeys.FIRST_OID) >= 0) {
+            ddl.locks.lockShared(source);
+        }
+    }
+
+    private boolean has(LikeOption option) {
+        return clause.options().contains(option);
+    }
+
+    void addColumns(RelationDraft table, ColumnDdl columnDdl) {
+        for (var column : source.columns()) {
+            if (column.isDropped()) {
+                continue;
+            }
+            var inherited = new InheritedColumns(ddl, table);
+            int number = inherited.numberFor(column.name());
+            columns.put(column.number(), number);
+            inherited.putLocal(copy(table, column, number, columnDdl));
+        }
+    }
+
+    private Column copy(RelationDraft table, Column column, int number, ColumnDdl columnDdl) {
+        var copy = new ColumnDraft(number, column.name(), column.type());
+        copy.typmod = column.typmod();
+        copy.isNotNull = column.isNotNull();
+        copy.collation = column.collation();
+        copy.dimensions = column.dimensions();
+        var settings = new HashMap<>(column.settings());
+        if (!has(LikeOption.STORAGE)) {
+            settings.remove("storage");
+        }
+        if (!has(LikeOption.COMPRESSION)) {
+            settings.remove("compression");
+        }
+        copy.settings = Map.copyOf(settings);
+        if (column.identity() != IdentityKind.NONE && has(LikeOption.IDENTITY)) {
+            copy.identity = column.identity();
+            columnDdl.sequences.add(identity(table, column, number));
+        }
+        boolean hasDefault =
+                column.defaultText() != null
+                        && has(column.isGenerated() ? LikeOption.GENERATED : LikeOption.DEFAULTS);
+        if (hasDefault) {
+            copy.defaultText = column.defaultText();
+            copy.isGenerated = column.isGenerated();
+        }
+        return copy.build();
+    }
+
+    private Relation identity(RelationDraft table, Column column, int number) {
+        var sequences = new SequenceDdl(ddl);
+        var known = sequences.of(source.oid(), column.number());
+        var made =
+                sequences.create(
+                        table,
+                        column.name(),
+                        number,
+                        new SequenceOptions(ddl, List.<DefElem>of(), true),
+                        column.type(),
+                        naming);
+        if (known == null || known.sequence() == null) {
+            return made;
+        }
+        return SequenceDdl.withOwner(
+                withSequence(made, known.sequence()), known.sequence(), table.oid, number);
+    }
+
+    private static Relation withSequence(Relation relation, Relation.Sequence sequence) {
+        var draft = new RelationDraft(relation);
+        draft.sequence = sequence;
+        return draft.build();
+    }
+
+    /// Copies the dependencies of defaults, the checks and the indexes.
+    void addRest(RelationDraft table) {
+        for (var reference : source.references()) {
+            var column = columns.get(reference.dependent());
+            if (column != null && table.columns.get(column - 1).defaultText() != null) {
+                table.references.add(moved(table, reference, column));
+            }
+        }
+        if (has(LikeOption.CONSTRAINTS)) {
+            for (var constraint : source.constraints()) {
+                if (constraint.kind() == ConstraintKind.CHECK) {
+                    check(table, constraint);
+                }
+            }
+        }
+        if (has(LikeOption.INDEXES)) {
+            source.indexes().forEach(index -> index(table, index));
+        }
+    }
+
+    private Relation.Reference moved(
+            RelationDraft table, Relation.Reference reference, int dependent) {
+        boolean isOwn =
+                reference.catalog() == BuiltInObjects.CLASS_RELATION
+                        && reference.object() == source.oid();
+        return new Relation.Reference(
+                dependent,
+                reference.catalog(),
+                isOwn ? table.oid : reference.object(),
+                isOwn ? columns.getOrDefault(reference.column(), 0) : reference.column());
+    }
+
+    private void check(RelationDraft table, Constraint check) {
+        if (new InheritedColumns(ddl, table)
+                        .mergeLocalCheck(
+                                check.name(),
+                                String.valueOf(check.expression()),
+                                check.isNoInherit())
+                != null) {
+            return;
+        }
+        if (CheckConstraintDdl.names(table).contains(check.name())) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_OBJECT,
+                    "check constraint \"" + check.name() + "\" already exists");
+        }
+        var text = String.valueOf(check.expression());
+        var stored =
+                new StoredSqlWriter(ddl).reanalyze(text, table.build(), DdlExpressionKind.CHECK);
+        int oid = ddl.newOid();
+        copies.put(check.oid(), oid);
+        var copy = new ConstraintDraft(oid, check.name(), ConstraintKind.CHECK);
+        copy.columns = stored.columns();
+        copy.expression = text;
+        copy.isNoInherit = check.isNoInherit();
+        table.constraints.add(copy.build());
+        table.refer(oid, stored.references(oid, table.oid));
+    }
+
+    private void index(RelationDraft table, Index index) {
+        var parts = new ArrayList<Part>();
+        for (var part : index.parts()) {
+            int column =
+                    part.column() == 0 ? 0 : Objects.requireNonNull(columns.get(part.column()));
+            parts.add(
+                    new Part(
+                            column,
+                            part.expression(),
+                            part.type(),
+                            part.isDescending(),
+                            part.areNullsFirst(),
+                            part.operatorClass(),
+                            part.collation(),
+                            ddl.keyVersion(),
+                            part.collator().current()));
+        }
+        var constraint = constraintOf(index);
+        int oid = ddl.newOid();
+        var names =
+                GeneratedNames.columns(IndexColumns.names(source, index).subList(0, parts.size()));
+        var label =
+                index.isPrimary()
+                        ? "pkey"
+                        : index.isExclusion() ? "excl" : constraint != null ? "key" : "idx";
+        var name =
+                naming.relation(
+                        table.name,
+                        index.isPrimary() ? null : names,
+                        label,
+                        table.namespace,
+                        constraint != null);
+        var copy = new IndexDraft(index);
+        copy.name = name;
+        copy.parts = parts;
+        copy.included = index.included().stream().map(columns::get).toList();
+        copy.useNewStorage(oid, ddl);
+        copy.isValid = true;
+        table.add(copy.as(oid));
+        copies.put(index.oid(), oid);
+        for (var reference : source.references()) {
+            if (reference.dependent() == index.oid()) {
+                table.references.add(moved(table, reference, oid));
+            }
+        }
+        if (constraint != null) {
+            var key = new ConstraintDraft(ddl.newOid(), name, constraint.kind());
+            key.columns = parts.stream().map(Part::column).toList();
+            key.index = oid;
+            key.isDeferrable = constraint.isDeferrable();
+            key.isDeferred = constraint.isDeferred();
+            table.constraints.add(key.build());
+        }
+    }
+
+    private @Nullable Constraint constraintOf(Index index) {
+        for (var constraint : source.constraints()) {
+            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                    && constraint.index() == index.oid()) {
+                return constraint;
+            }
+        }
+        return null;
+    }
+
+    void addComments(RelationDraft table) {
+        if (!has(LikeOption.COMMENTS)) {
+            return;
+        }
+        columns.forEach((from, to) ->
+                copy(BuiltInObjects.CLASS_RELATION, source.oid(), from, table.oid, to));
+        copies.forEach((from, to) -> {
+            copy(BuiltInObjects.CLASS_RELATION, from, 0, to, 0);
+            copy(BuiltInObjects.CLASS_CONSTRAINT, from, 0, to, 0);
+        });
+    }
+
+    private void copy(int catalog, int from, int fromColumn, int to, int toColumn) {
+        var text = ddl.view().comment(catalog, from, fromColumn);
+        if (text != null) {
+            ddl.put(new Comment(catalog, to, toColumn, text));
+        }
+    }
+}

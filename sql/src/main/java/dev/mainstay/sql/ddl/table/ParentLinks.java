@@ -1,0 +1,180 @@
+package dev.mainstay.sql.ddl.table;
+
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.Objects;
+
+/// Makes an existing table the child of another, or ends that: ALTER TABLE … [NO] INHERIT, and the
+/// part of ATTACH and DETACH PARTITION that is the same.
+final class ParentLinks {
+    private final DdlStatement ddl;
+    private final RelationDraft child;
+    private final InheritedColumns columns;
+
+    ParentLinks(DdlStatement ddl, RelationDraft child) {
+        this.ddl = ddl;
+        this.child = child;
+        columns = new InheritedColumns(ddl, child);
+    }
+
+    static SqlException wrong(String message) {
+        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message);
+    }
+
+    /// @param verb `create` or `attach`
+    static void checkSamePersistence(String verb, long session, Relation parent) {
+        if (session != parent.session()) {
+            throw wrong(
+                    "cannot %s a %s relation as partition of %s relation \"%s\""
+                            .formatted(
+                                    verb,
+                                    session == 0 ? "permanent" : "temporary",
+                                    parent.session() == 0 ? "permanent" : "temporary",
+                                    parent.name()));
+        }
+    }
+
+    static void checkMayInherit(RelationDraft child, Relation parent) {
+        if (parent.session() != 0 && parent.session() != child.session) {
+            throw wrong("cannot inherit from temporary relation \"" + parent.name() + "\"");
+        }
+        if (child.parents.contains(parent.oid())) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_TABLE,
+                    "relation \"" + parent.name() + "\" would be inherited from more than once");
+        }
+    }
+
+    void inherit(RangeVar name) {
+        if (child.bound != null || child.partitionKey != null) {
+            throw wrong(
+                    "cannot change inheritance of "
+                            + (child.bound != null ? "a partition" : "partitioned table"));
+        }
+        var found = ddl.get(name);
+        var parent = found.relation();
+        ddl.permissions().checkOwner(found);
+        if (!found.kind().isTable()) {
+            throw wrong(
+                    "ALTER action INHERIT cannot be performed on relation \""
+                            + found.name()
+                            + "\"");
+        }
+        ddl.lock(parent, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+        if (parent.isPartitioned() || parent.inheritance().isPartition()) {
+            throw wrong(
+                    parent.isPartitioned()
+                            ? "cannot inherit from partitioned table \"" + parent.name() + "\""
+                            : "cannot inherit from a partition");
+        }
+        link(parent, "an inheritance child");
+        ddl.renew(parent.oid(), TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+    }
+
+    void disinherit(RangeVar name) {
+        if (child.bound != null) {
+            throw wrong("cannot change inheritance of a partition");
+        }
+        var parent = ddl.get(name).relation();
+        if (!child.parents.removeIf(oid -> oid == parent.oid())) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_TABLE,
+                    "relation \"%s\" is not a parent of relation \"%s\""
+                            .formatted(parent.name(), child.name));
+        }
+        columns.keepOrphans();
+    }
+
+    /// Adds a parent whose columns and checks the child must have already.
+    ///
+    /// @param role what the child becomes, for errors
+    void link(Relation parent, String role) {
+        for (var below : InheritanceTree.withAllDescendants(ddl.view(), child.build())) {
+            if (below.oid() == parent.oid()) {
+                throw new SqlException(SqlState.DUPLICATE_TABLE, "circular inheritance not allowed")
+                        .withDetail(
+                                "\"%s\" is already a child of \"%s\"."
+                                        .formatted(parent.name(), child.name));
+            }
+            if (below.oid() != child.oid) {
+                // No other statement may close a cycle below meanwhile.
+                ddl.lock(below, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+            }
+        }
+        checkMayInherit(child, parent);
+        for (var trigger : child.triggers) {
+            if (trigger.isForEachRow() && trigger.hasTransitionTables()) {
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "trigger \"%s\" prevents table \"%s\" from becoming %s"
+                                .formatted(trigger.name(), child.name, role));
+            }
+        }
+        parent.columns().stream().filter(column -> !column.isDropped()).forEach(this::checkColumn);
+        parent.constraints().stream()
+                .filter(InheritanceTree::isInheritable)
+                .forEach(this::checkConstraint);
+        child.parents.add(parent.oid());
+    }
+
+    private void checkColumn(Column column) {
+        var own = child.column(column.name());
+        if (own == null) {
+            throw mismatch("child table is missing column \"" + column.name() + "\"");
+        }
+        columns.checkMatches(own, column);
+        var problem =
+                column.isNotNull() && !own.isNotNull()
+                        ? "must be marked NOT NULL"
+                        : !column.isGenerated()
+                                ? null
+                                : !own.isGenerated()
+                                        ? "must be a generated column"
+                                        : Objects.equals(own.defaultText(), column.defaultText())
+                                                ? null
+                                                : "has a conflicting generation expression";
+        if (problem != null) {
+            throw mismatch("column \"%s\" in child table %s".formatted(own.name(), problem));
+        }
+        if (child.bound != null) {
+            child.inheritedOnly.add(own.number());
+        }
+    }
+
+    private void checkConstraint(Constraint check) {
+        var own = columns.constraint(check.name());
+        if (own == null || own.kind() != ConstraintKind.CHECK) {
+            throw mismatch("child table is missing constraint \"" + check.name() + "\"");
+        }
+        if (!Objects.equals(own.expression(), check.expression())) {
+            throw mismatch(
+                    "child table \"%s\" has different definition for check constraint \"%s\""
+                            .formatted(child.name, check.name()));
+        }
+        if (own.isNoInherit() || (check.isValidated() && !own.isValidated())) {
+            throw new SqlException(
+                    SqlState.INVALID_OBJECT_DEFINITION,
+                    "constraint \"%s\" conflicts with %s constraint on child table \"%s\""
+                            .formatted(
+                                    own.name(),
+                                    own.isNoInherit() ? "non-inherited" : "NOT VALID",
+                                    child.name));
+        }
+        if (child.bound != null) {
+            child.inheritedOnly.add(own.oid());
+        }
+    }
+
+    private static SqlException mismatch(String message) {
+        return new SqlException(SqlState.DATATYPE_MISMATCH, message);
+    }
+}

@@ -1,0 +1,186 @@
+package dev.mainstay.sql.ddl.table;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.ddl.ConstraintDraft;
+import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.GeneratedNames;
+import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/// Keeps the keys that a foreign key to a partitioned table has for each of that table's
+/// partitions. As in PostgreSQL they are further constraints of the referencing table, so that
+/// DELETE, TRUNCATE and DROP of a partition find them as they find any foreign key.
+final class ReferencedPartitions {
+    private final DdlStatement ddl;
+
+    ReferencedPartitions(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    /// Adds the keys for all partitions of the table that a key refers to.
+    void addKeysBelow(RelationDraft table, Constraint key, GeneratedNames naming) {
+        var referenced = ddl.view().relation(requireNonNull(key.foreign()).table());
+        if (referenced != null && referenced.isPartitioned()) {
+            ddl.view()
+                    .children(referenced.oid())
+                    .forEach(partition -> addKey(table, key, partition, naming));
+        }
+    }
+
+    private void addKey(
+            RelationDraft table, Constraint key, Relation partition, GeneratedNames naming) {
+        Interrupts.check();
+        var f = requireNonNull(key.foreign());
+        var referenced = ddl.current(f.table());
+        ddl.lock(partition, TableLockMode.SHARE_ROW_EXCLUSIVE);
+        var columns =
+                GeneratedNames.columns(
+                        key.columns().stream()
+                                .map(column -> table.columns.get(column - 1).name())
+                                .toList());
+        var copy =
+                new ConstraintDraft(
+                        ddl.newOid(),
+                        naming.constraint(
+                                table.name,
+                                columns,
+                                "fkey",
+                                table.namespace,
+                                Set.copyOf(CheckConstraintDdl.names(table))),
+                        key.kind());
+        copy.columns = key.columns();
+        copy.index = InheritanceTree.childPart(partition, key.index());
+        if (copy.index == 0) {
+            throw new SqlException(
+                    SqlState.INVALID_FOREIGN_KEY,
+                    "there is no unique constraint matching given keys for referenced table \""
+                            + partition.name()
+                            + "\"");
+        }
+        copy.foreign =
+                new Relation.ForeignKey(
+                        partition.oid(),
+                        f.columns().stream()
+                                .map(column ->
+                                        requireNonNull(
+                                                        partition.column(
+                                                                referenced.column(column).name()))
+                                                .number())
+                                .toList(),
+                        f.onUpdate(),
+                        f.onDelete(),
+                        f.match(),
+                        f.setColumns());
+        copy.isDeferrable = key.isDeferrable();
+        copy.isDeferred = key.isDeferred();
+        copy.isValidated = key.isValidated();
+        table.constraints.add(copy.build());
+        table.parentParts.put(copy.oid, key.oid());
+        addKeysBelow(table, copy.build(), naming);
+    }
+
+    /// Extends the foreign keys that refer to a partitioned table to its new partition.
+    void extend(int parent, int partition) {
+        for (var other : ForeignKeyDdl.referencingInLockOrder(ddl.view(), parent)) {
+            var keys =
+                    keysTo(other, parent).stream()
+                            .filter(key ->
+                                    other.inheritance().parentPart(key.oid()) == 0
+                                            || InheritanceTree.isForReferencedPartition(other, key))
+                            .toList();
+            if (!keys.isEmpty()) {
+                ddl.lock(other, TableLockMode.SHARE_ROW_EXCLUSIVE);
+                var draft = new RelationDraft(ddl.current(other.oid()));
+                var naming = new GeneratedNames(ddl);
+                keys.forEach(key -> addKey(draft, key, ddl.current(partition), naming));
+                ddl.put(draft.build());
+            }
+        }
+    }
+
+    static List<Constraint> keysTo(Relation table, int referenced) {
+        return table.constraints().stream()
+                .filter(key -> key.foreign() != null && key.foreign().table() == referenced)
+                .toList();
+    }
+
+    /// Refuses to detach a partition whose rows are referred to through its parent.
+    ///
+    /// @param modeBelow the mode in which the partitions of a referencing table are locked. It must
+    ///   stop their writers, unless the caller holds `partition` exclusively.
+    void checkUnreferenced(Relation partition, int modeBelow) {
+        forEachKeyTo(
+                partition,
+                (table, key) -> {
+                    ddl.locks.lockShared(table, TableLockMode.SHARE);
+                    InheritanceTree.withAllDescendants(ddl.view(), table)
+                            .forEach(one -> ddl.locks.lockShared(one, modeBelow));
+                    ddl.rewrite().checkUnreferenced(ddl.rewriteContext(), table, key);
+                });
+    }
+
+    /// Removes the keys that guard a detached partition on behalf of its former parent.
+    void removeKeysTo(Relation partition) {
+        forEachKeyTo(
+                partition,
+                (table, key) -> {
+                    ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
+                    var draft = new RelationDraft(ddl.current(table.oid()));
+                    removeKeysBelow(draft, key.oid());
+                    draft.constraints.removeIf(one -> one.oid() == key.oid());
+                    ddl.put(draft.build());
+                });
+    }
+
+    private void forEachKeyTo(Relation partition, BiConsumer<Relation, Constraint> action) {
+        for (var table : ForeignKeyDdl.referencingInLockOrder(ddl.view(), partition.oid())) {
+            for (var key : keysTo(table, partition.oid())) {
+                if (InheritanceTree.isForReferencedPartition(table, key)) {
+                    action.accept(table, key);
+                }
+            }
+        }
+    }
+
+    private static Set<Integer> keysBelow(RelationDraft table, int key) {
+        var found = new HashSet<>(List.of(key));
+        // A key comes after the key that it belongs to.
+        table.constraints.stream()
+                .filter(one -> found.contains(table.parentParts.getOrDefault(one.oid(), 0)))
+                .forEachOrdered(one -> found.add(one.oid()));
+        found.remove(key);
+        return found;
+    }
+
+    static void removeKeysBelow(RelationDraft table, int key) {
+        var below = keysBelow(table, key);
+        table.constraints.removeIf(one -> below.contains(one.oid()));
+    }
+
+    /// Gives a key, and those for the referenced partitions, the deferral and validity of `model`.
+    static void setDeferral(RelationDraft table, int key, Constraint model) {
+        var keys = keysBelow(table, key);
+        keys.add(key);
+        table.constraints.replaceAll(one -> {
+            if (!keys.contains(one.oid())) {
+                return one;
+            }
+            var changed = new ConstraintDraft(one);
+            changed.isDeferrable = model.isDeferrable();
+            changed.isDeferred = model.isDeferred();
+            changed.isValidated = model.isValidated();
+            return changed.build();
+        });
+    }
+}

@@ -1,0 +1,9 @@
+/// The statements that define types, and how their values are compared and searched.
+///
+/// - Types: [TypeDdl], [CreateRangeType], [DomainDdl], [DomainValidation].
+/// - Collations, text search objects and extensions: [CollationDdl], [TextSearchDdl],
+///   [ExtensionDdl].
+@NullMarked
+package dev.mainstay.sql.ddl.type;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,319 @@
+package dev.mainstay.sql.maintenance;
+
+import dev.mainstay.sql.ast.SessionStmt.VacuumRelation;
+import dev.mainstay.sql.ast.SessionStmt.VacuumStmt;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.TableSample;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.TableActivity.Event;
+import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.table.ExpressionSampler;
+import dev.mainstay.sql.table.OwnRewrites;
+import dev.mainstay.sql.table.RowSampler;
+import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.statemachine.Feature;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Executes ANALYZE and VACUUM. VACUUM only checks, locks and counts, since the store removes old
+/// versions by itself.
+public final class AnalyzeTables {
+
+    private static final Plan.Cost NO_COST = new Plan.Cost(0, 0, 0, 0);
+
+    private static final List<String> OFF = List.of("off", "false", "0");
+
+    /// A larger table is sampled instead of scanned, and its number of rows is an estimate.
+    private static final long SCANNED_BYTES_MAX = 128 << 20;
+
+    private final TransactionManager transactions;
+    private final StatementContext work;
+    private final ReindexAndCluster upkeep;
+    private final Function<Plan.Statement, Rows> runner;
+
+    public AnalyzeTables(
+            TransactionManager transactions,
+            StatementContext work,
+            Function<Plan.Statement, Rows> runner) {
+        this.transactions = transactions;
+        this.work = work;
+        this.runner = runner;
+        this.upkeep = new ReindexAndCluster(work.env(), work.transaction());
+    }
+
+    private static boolean isOn(VacuumStmt statement, String name) {
+        return statement.options().stream()
+                .anyMatch(option ->
+                        option.defname().equals(name)
+                                && !OFF.contains(String.valueOf(option.text())));
+    }
+
+    /// Locks the tables, and removes from the list those that SKIP_LOCKED skips.
+    private void lock(List<Relation> tables, VacuumStmt statement) {
+        var locked =
+                Set.copyOf(
+                        upkeep.lock(
+                                tables,
+                                isOn(statement, "full")
+                                        ? TableLockMode.ACCESS_EXCLUSIVE
+                                        : TableLockMode.SHARE_UPDATE_EXCLUSIVE,
+                                isOn(statement, "skip_locked") ? LockWait.NEVER : LockWait.BLOCK));
+        for (var table : tables) {
+            if (!locked.contains(table)
+                    && statement.rels().stream()
+                            .anyMatch(named -> named.relation().relname().equals(table.name()))) {
+                var message =
+                        "skipping %s of \"%s\" --- lock not available"
+                                .formatted(
+                                        statement.isVacuumcmd() ? "vacuum" : "analyze",
+                                        table.name());
+                work.env().sendNotice(Notice.warning(SqlState.LOCK_NOT_AVAILABLE, message));
+            }
+        }
+        tables.retainAll(locked);
+    }
+
+    /// @param find resolves a relation's name Returns the tables whose indexes VACUUM FULL still
+    ///   has to rebuild.
+    public List<Relation> run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
+        boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
+        var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
+        var tables = new ArrayList<Relation>();
+        if (statement.rels().isEmpty()) {
+            for (var relation : work.env().catalog().relations()) {
+                if (isStored(relation) && isOwn(relation, what)) {
+                    tables.add(relation);
+                }
+            }
+        }
+        for (var named : statement.rels()) {
+            if (isIndex(named.relation())) {
+                skip(
+                        named.relation().relname(),
+                        "cannot " + what + " non-tables or special system tables");
+                continue;
+            }
+            var relation = find.apply(named);
+            checkColumns(relation, named.vaCols());
+            if (!isOwn(relation, what)) {
+                continue;
+            }
+            if (relation.isPartitioned()) {
+                tables.addAll(InheritanceTree.leaves(work.env().catalog(), relation));
+            } else if (isStored(relation)) {
+                tables.add(relation);
+            } else {
+                warn(relation, what);
+            }
+        }
+        lock(tables, statement);
+        var activity = work.env().engine().activity();
+        if (statement.isVacuumcmd()) {
+            tables.forEach(table -> activity.note(table.oid(), Event.VACUUM));
+        }
+        // An unpopulated materialized view cannot be read.
+        tables.removeIf(table -> !table.isPopulated());
+        if (isWanted) {
+            analyze(tables);
+        }
+        return tables.stream()
+                .filter(table -> isOn(statement, "full"))
+                .filter(table -> table.indexes().stream().anyMatch(Relation.Index::isComputed))
+                .toList();
+    }
+
+    private void analyze(List<Relation> tables) {
+        var activity = work.env().engine().activity();
+        var transaction = work.transaction();
+        // Only a scan sees the rows that the transaction has written itself.
+        boolean hasWritten = transaction.hasId();
+        var before = work.catalog().snapshot(transaction);
+        var editor = new CatalogEditor(transactions, transaction, work.catalog(), before);
+        for (var table : tables) {
+            var own = new EnumMap<Kind, Long>(Kind.class);
+            for (var kind : List.of(Kind.SCANS, Kind.READ)) {
+                own.put(kind, activity.count(table.oid(), kind));
+            }
+            boolean isSampled = !hasWritten && isTooLargeToScan(table);
+            var statistics =
+                    isSampled
+                            ? sample(
+                                    transactions,
+                                    transaction,
+                                    table,
+                                    before,
+                                    work.env().statementMicros())
+                            : OwnRewrites.readNewest(table, transaction, () -> statistics(table))
+                                    .with(
+                                            expressions(
+                                                    transactions,
+                                                    transaction,
+                                                    table,
+                                                    before,
+                                                    false));
+            editor.put(
+                    transactions.store().allows(Feature.AUTO_ANALYZE)
+                            ? statistics.after(
+                                    before.statistics(table.oid()), table.storage(), false)
+                            : statistics);
+            // ANALYZE's own scans must not count as sequential scans, which hint at a missing
+            // index.
+            own.forEach((kind, count) ->
+                    activity.count(table.oid(), kind, count - activity.count(table.oid(), kind)));
+            activity.note(table.oid(), Event.ANALYZE);
+        }
+        transaction.nextCommand();
+    }
+
+    /// A scan would read every large value, and a sample reads none.
+    private boolean isTooLargeToScan(Relation table) {
+        var sizes = work.env().engine().sizes();
+        return sizes.roughBytes(table) > SCANNED_BYTES_MAX || sizes.largeValueBytes(table) > 0;
+    }
+
+    /// Computes statistics from a sample of the committed rows that the transaction sees.
+    static TableStatistics sample(
+            TransactionManager transactions,
+            Transaction transaction,
+            Relation table,
+            CatalogView catalog,
+            long now) {
+        var layout = new TableLayout(table, oid -> Objects.requireNonNull(catalog.type(oid)));
+        var statistics =
+                RowSampler.statistics(
+                        transactions.store(), transaction.snapshots().view(), layout, catalog, now);
+        return statistics.with(expressions(transactions, transaction, table, catalog, true));
+    }
+
+    private static List<TableStatistics.OfIndex> expressions(
+            TransactionManager transactions,
+            Transaction transaction,
+            Relation table,
+            CatalogView catalog,
+            boolean isSampled) {
+        return transactions.store().allows(Feature.AUTO_ANALYZE)
+                ? new ExpressionSampler(transactions.store(), transaction, isSampled)
+                        .statistics(table, catalog)
+                : List.of();
+    }
+
+    static boolean isStored(Relation relation) {
+        return relation.oid() >= CatalogKeys.FIRST_OID
+                && (relation.kind() == RelationKind.TABLE
+                        || relation.kind() == RelationKind.MATERIALIZED_VIEW);
+    }
+
+    private boolean isOwn(Relation relation, String what) {
+        if (upkeep.owns(relation.owner())
+                || upkeep.owns(work.env().catalog().currentDatabase().owner())) {
+            return true;
+        }
+        var who = relation.namespace() == BuiltInObjects.PG_CATALOG ? "superuser" : "table";
+        skip(relation.name(), "only " + who + " or database owner can " + what + " it");
+        return false;
+    }
+
+    private void warn(Relation relation, String what) {
+        if (relation.kind() != RelationKind.TABLE) {
+            skip(relation.name(), "cannot " + what + " non-tables or special system tables");
+        }
+    }
+
+    private boolean isIndex(RangeVar name) {
+        var text =
+                name.schemaname() == null ? "" : IdentifierQuoting.quote(name.schemaname()) + ".";
+        try {
+            long oid =
+                    work.env()
+                            .formats()
+                            .names()
+                            .oid(Oids.REGCLASS, text + IdentifierQuoting.quote(name.relname()));
+            return work.env().catalog().tableOfIndex((int) oid) != null;
+        } catch (SqlException _) {
+            // The table lookup that follows reports what is wrong with the name.
+            return false;
+        }
+    }
+
+    private void skip(String name, String why) {
+        work.env()
+                .sendNotice(
+                        Notice.warning(SqlState.WARNING, "skipping \"" + name + "\" --- " + why));
+    }
+
+    private static void checkColumns(Relation relation, List<String> columns) {
+        for (var column : columns) {
+            if (relation.column(column) == null) {
+                throw new SqlException(
+                        SqlState.UNDEFINED_COLUMN,
+                        "column \""
+                                + column
+                                + "\" of relation \""
+                                + relation.name()
+                                + "\" does not exist");
+            }
+        }
+    }
+
+    private TableStatistics statistics(Relation table) {
+        var columns = table.columns().stream().filter(column -> !column.isDropped()).toList();
+        int[] attributes = columns.stream().mapToInt(Relation.Column::number).toArray();
+        var types = new ArrayList<PgType>(attributes.length);
+        var collations = CollationCatalog.of(work.env().catalog());
+        columns.forEach(
+                column -> types.add(collations.collator(column).applyTo(type(column.type()))));
+        var sample = new TableSample(types, attributes);
+        var scan = new Plan.SeqScan(table, table.name(), attributes, null, NO_COST);
+        var statement =
+                new Plan.Statement(
+                        Query.Command.SELECT,
+                        scan,
+                        List.of(),
+                        0,
+                        List.of(),
+                        true,
+                        List.of(table.oid()),
+                        0);
+        try (var rows = runner.apply(statement)) {
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                sample.add(row);
+            }
+        }
+        return sample.finish(table.oid(), work.env().statementMicros());
+    }
+
+    private PgType type(int oid) {
+        var type = work.env().catalog().type(oid);
+        if (type == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
+        }
+        return type;
+    }
+}

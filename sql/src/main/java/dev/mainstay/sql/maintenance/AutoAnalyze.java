@@ -1,0 +1,176 @@
+package dev.mainstay.sql.maintenance;
+
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.SessionCatalog;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.Containment;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.table.StoredTables;
+import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.statemachine.Feature;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+
+/// Analyzes the tables that have changed enough, by the rules and settings of PostgreSQL's
+/// autovacuum. Every node counts the changes, and the leader analyzes. For one thread at a time.
+///
+/// It takes no lock and has no session, so no statement can wait for it. Its commit is refused if
+/// DDL has changed the table meanwhile, and the next round tries again.
+public final class AutoAnalyze {
+
+    private static final long EPOCH_MILLIS = 946_684_800_000L;
+
+    private final TransactionManager transactions;
+    private final StoredTables tables;
+    private final Sessions sessions;
+    private final CatalogStore catalogs;
+
+    public AutoAnalyze(
+            TransactionManager transactions,
+            StoredTables tables,
+            Sessions sessions,
+            CatalogStore catalogs) {
+        this.transactions = transactions;
+        this.tables = tables;
+        this.sessions = sessions;
+        this.catalogs = catalogs;
+    }
+
+    /// Runs one round. Whatever goes wrong with one table, the others are analyzed.
+    ///
+    /// @param failures receives each table or database that could not be analyzed, and why
+    public void run(BiConsumer<String, SqlException> failures) {
+        var databases = sessions.currentCatalog().databases();
+        if (!isOn() || !transactions.store().allows(Feature.AUTO_ANALYZE)) {
+            return;
+        }
+        tables.countChanges();
+        if (!transactions.store().isStandby()) {
+            for (var database : databases) {
+                contain(
+                        "database " + database.name(),
+                        () -> run(sessions.currentCatalog(database.oid()), failures),
+                        failures);
+            }
+        }
+    }
+
+    private void run(CatalogView catalog, BiConsumer<String, SqlException> failures) {
+        for (var table : catalog.relations()) {
+            if (isAnalyzed(table)) {
+                contain(name(table, catalog), () -> analyzeIfDue(table, catalog), failures);
+            }
+        }
+    }
+
+    private static void contain(
+            String name, Runnable work, BiConsumer<String, SqlException> failures) {
+        try {
+            Containment.run(work);
+        } catch (SqlException e) {
+            failures.accept(name, e);
+        }
+    }
+
+    private static String name(Relation table, CatalogView catalog) {
+        var schema = catalog.namespace(table.namespace());
+        return "table %s.%s.%s"
+                .formatted(
+                        catalog.currentDatabase().name(),
+                        schema == null ? "?" : schema.name(),
+                        table.name());
+    }
+
+    private void analyzeIfDue(Relation table, CatalogView catalog) {
+        if (!transactions.store().isStandby() && isDue(table, catalog) && isOn()) {
+            analyze(catalog.databaseOid(), table.oid());
+        }
+    }
+
+    private boolean isOn() {
+        return SettingRules.value("autovacuum", catalogs.system()).equals("on");
+    }
+
+    private static boolean isAnalyzed(Relation table) {
+        return AnalyzeTables.isStored(table)
+                && table.session() == 0
+                && (!table.options().containsKey("autovacuum_enabled")
+                        || table.isOn("autovacuum_enabled"));
+    }
+
+    private boolean isDue(Relation table, CatalogView catalog) {
+        var known = catalog.statistics(table.oid());
+        double threshold =
+                option(table, "autovacuum_analyze_threshold")
+                        + option(table, "autovacuum_analyze_scale_factor")
+                                * (known == null ? 0 : known.rows());
+        if (known != null && known.storage() != 0 && known.storage() != table.storage()) {
+            // After TRUNCATE or a rewrite, the old number of rows says nothing.
+            threshold = option(table, "autovacuum_analyze_threshold");
+        }
+        long enough = (long) threshold + 1;
+        return tables.modifiedRows(table, known, () -> countRows(table, enough)) >= enough;
+    }
+
+    /// Returns a table's own value of a setting, or else the cluster's.
+    private double option(Relation table, String name) {
+        var own = table.options().get(name);
+        return Double.parseDouble(
+                SettingRules.value(name, own == null ? catalogs.system() : Map.of(name, own)));
+    }
+
+    private long countRows(Relation table, long max) {
+        long count = 0;
+        try (var view = transactions.store().open();
+                var rows =
+                        view.records(
+                                TableLayout.prefix(table.storage()),
+                                TableLayout.prefix(table.storage() + 1),
+                                false)) {
+            while (count < max && rows.next()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private void analyze(int databaseOid, int oid) {
+        var transaction =
+                transactions.begin(
+                        Isolation.READ_COMMITTED,
+                        false,
+                        0,
+                        transactions.newSession(0, databaseOid));
+        try {
+            transaction.beginStatement(false);
+            var session = new SessionCatalog(catalogs);
+            var catalog = session.snapshot(transaction);
+            var table = catalog.relation(oid);
+            if (table != null) {
+                var descriptor = transaction.descriptorKey(oid);
+                transaction
+                        .readSet()
+                        .expectRevision(
+                                descriptor,
+                                Objects.requireNonNull(transaction.getCommitted(descriptor))
+                                        .revision());
+                long now = (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
+                var statistics =
+                        AnalyzeTables.sample(transactions, transaction, table, catalog, now);
+                new CatalogEditor(transactions, transaction, session, catalog)
+                        .put(statistics.after(catalog.statistics(oid), table.storage(), true));
+            }
+        } catch (RuntimeException | Error e) {
+            transactions.rollback(transaction);
+            throw e;
+        }
+        transactions.commit(transaction);
+    }
+}

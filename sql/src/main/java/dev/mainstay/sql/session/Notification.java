@@ -1,6 +1,0 @@
-package dev.mainstay.sql.session;
-
-/// One message of NOTIFY.
-///
-/// @param processId the process id of the sending session
-public record Notification(int processId, String channel, String payload) {}

@@ -1,0 +1,329 @@
+package dev.mainstay.sql.session.command;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.TablePolicies;
+import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.ResTarget;
+import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.copy.CopyColumn;
+import dev.mainstay.sql.copy.CopyOptions;
+import dev.mainstay.sql.copy.CopyReader;
+import dev.mainstay.sql.copy.CopyWriter;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.session.CommandTag;
+import dev.mainstay.sql.session.CompiledStatement;
+import dev.mainstay.sql.session.RunningStatement;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionContext;
+import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.setting.ClientEncodings;
+import dev.mainstay.sql.type.PgType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Executes COPY FROM STDIN and COPY TO STDOUT.
+final class CopyCommand {
+
+    private final SessionContext context;
+
+    CopyCommand(SessionContext context) {
+        this.context = context;
+    }
+
+    RunningStatement run(CopyStmt statement, CompiledStatement compiled) {
+        if (statement.filename() != null) {
+            throw SqlException.unsupported("COPY with a file of the server")
+                    .withHint(
+                            "Anyone can COPY to stdout or from stdin. psql's \\copy command also"
+                                    + " works for anyone.");
+        }
+        var charset = ClientEncodings.charset(context.settings.get("client_encoding"));
+        var options = CopyOptions.of(statement.options(), statement.isFrom(), charset);
+        context.beginStatement(true);
+        context.block.markUsed();
+        var name = statement.relation();
+        if (name == null) {
+            try (var progress = new CopyProgress(context.progress, false, 0)) {
+                return copyOut(query(statement), options, compiled, progress);
+            }
+        }
+        var table =
+                statement.isFrom()
+                        ? target(statement, name)
+                        : context.engine().relation(name, context.work());
+        var columns = columns(statement, table);
+        checkForced(options, table, columns);
+        try (var progress = new CopyProgress(context.progress, statement.isFrom(), table.oid())) {
+            return statement.isFrom()
+                    ? copyIn(statement, options, table, columns, progress)
+                    : copyOut(select(name, table, columns), options, compiled, progress);
+        }
+    }
+
+    /// Resolves and locks the target table. Privileges are checked first, because the lock blocks
+    /// DDL for as long as rows arrive.
+    private Relation target(CopyStmt statement, RangeVar name) {
+        while (true) {
+            var table = context.engine().relation(name, context.work());
+            context.block.checkNotStandby("COPY");
+            context.block.checkWritable("COPY FROM");
+            context.asOf.checkPresent("COPY FROM");
+            checkTarget(table);
+            var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
+            AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
+            TablePolicies.checkCopyFrom(context.env, table);
+            if (context.transaction().tables().lockForWriting(table.oid())) {
+                long epoch = context.view().epoch();
+                if (!context.renewView() || epoch == context.view().epoch()) {
+                    return table;
+                }
+            }
+            context.beginStatement(true);
+        }
+    }
+
+    private static PreparableStmt query(CopyStmt statement) {
+        var query = statement.query();
+        if (query == null) {
+            throw new IllegalArgumentException("COPY of nothing");
+        }
+        if (query instanceof SelectStmt select && select.into() != null) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "COPY (SELECT INTO) is not supported");
+        }
+        return query;
+    }
+
+    /// Returns the named columns, or all columns that are not generated.
+    private static List<Relation.Column> columns(CopyStmt statement, Relation table) {
+        var columns = new ArrayList<Relation.Column>();
+        if (statement.attlist().isEmpty()) {
+            for (var column : table.columns()) {
+                if (!column.isDropped() && !column.isGenerated()) {
+                    columns.add(column);
+                }
+            }
+            return columns;
+        }
+        for (var name : statement.attlist()) {
+            var column = column(table, name);
+            if (column.isGenerated()) {
+                throw new SqlException(
+                                SqlState.INVALID_COLUMN_REFERENCE,
+                                "column \"" + name + "\" is a generated column")
+                        .withDetail("Generated columns cannot be used in COPY.");
+            }
+            if (columns.contains(column)) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_COLUMN,
+                        "column \"" + name + "\" specified more than once");
+            }
+            columns.add(column);
+        }
+        return columns;
+    }
+
+    private static Relation.Column column(Relation table, String name) {
+        var column = table.column(name);
+        if (column == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_COLUMN,
+                    "column \"" + name + "\" of relation \"" + table.name() + "\" does not exist");
+        }
+        return column;
+    }
+
+    private static void checkForced(
+            CopyOptions options, Relation table, List<Relation.Column> columns) {
+        var quoted = options.forceQuote();
+        if (quoted != null) {
+            checkForced("FORCE_QUOTE", quoted, table, columns);
+        }
+        checkForced("FORCE_NOT_NULL", options.forceNotNull(), table, columns);
+        checkForced("FORCE_NULL", options.forceNull(), table, columns);
+    }
+
+    private static void checkForced(
+            String option, List<String> names, Relation table, List<Relation.Column> columns) {
+        for (var name : names) {
+            if (!columns.contains(column(table, name))) {
+                throw new SqlException(
+                        SqlState.INVALID_COLUMN_REFERENCE,
+                        option + " column \"" + name + "\" not referenced by COPY");
+            }
+        }
+    }
+
+    private RunningStatement copyIn(
+            CopyStmt statement,
+            CopyOptions options,
+            Relation table,
+            List<Relation.Column> columns,
+            CopyProgress progress) {
+        var described = new ArrayList<CopyColumn>();
+        var numbers = new ArrayList<Integer>();
+        for (var column : columns) {
+            described.add(described(column.name(), column.type(), column.typmod()));
+            numbers.add(column.number());
+        }
+        if (statement.whereClause() != null) {
+            // Errors in the condition are reported before the client begins to send.
+            context.engine().checkCondition(table, statement.whereClause(), context.work());
+        }
+        var client = context.client.copyIn(options.isBinary(), columns.size());
+        var load = new EmptyTableLoad(context, table, progress.counted(client, options.isBinary()));
+        var reader =
+                new CopyReader(
+                        table.name(), options, described, load.source(), context.env.formats());
+        long rows;
+        try {
+            rows = load.run(numbers, reader, statement.whereClause());
+        } catch (SqlException e) {
+            throw reader.explain(e);
+        }
+        load.finish();
+        return RunningStatement.done("COPY " + rows);
+    }
+
+    /// Describes how to parse a column. A domain is parsed as its base type.
+    private CopyColumn described(String name, int oid, int typmod) {
+        var type = type(oid);
+        int modifier = typmod;
+        while (type.kind() == TypeKind.DOMAIN) {
+            modifier = type.baseTypmod();
+            type = type(type.base());
+        }
+        return new CopyColumn(name, type, modifier);
+    }
+
+    private PgType type(int oid) {
+        var type = context.view().type(oid);
+        if (type == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
+        }
+        return type;
+    }
+
+    private static void checkTarget(Relation table) {
+        var error =
+                switch (table.kind()) {
+                    case TABLE, PARTITIONED_TABLE -> null;
+                    case VIEW ->
+                            hasInsteadTrigger(table)
+                                    ? null
+                                    : wrongKind("cannot copy to view", table)
+                                            .withHint(
+                                                    "To enable copying to a view, provide an"
+                                                            + " INSTEAD OF INSERT trigger.");
+                    case MATERIALIZED_VIEW -> wrongKind("cannot copy to materialized view", table);
+                    case SEQUENCE -> wrongKind("cannot copy to sequence", table);
+                    case INDEX, COMPOSITE_TYPE ->
+                            wrongKind("cannot copy to non-table relation", table);
+                };
+        if (error != null) {
+            throw error;
+        }
+    }
+
+    private static boolean hasInsteadTrigger(Relation view) {
+        return view.triggers().stream()
+                .anyMatch(trigger ->
+                        trigger.isInstead() && trigger.events().contains(TriggerEvent.INSERT));
+    }
+
+    private static void checkOrigin(Relation table) {
+        var error =
+                switch (table.kind()) {
+                    case TABLE -> null;
+                    case VIEW -> wrongKind("cannot copy from view", table);
+                    case MATERIALIZED_VIEW ->
+                            wrongKind("cannot copy from materialized view", table);
+                    case PARTITIONED_TABLE ->
+                            wrongKind("cannot copy from partitioned table", table);
+                    case SEQUENCE -> wrongKind("cannot copy from sequence", table);
+                    case INDEX, COMPOSITE_TYPE ->
+                            wrongKind("cannot copy from non-table relation", table);
+                };
+        if (error != null) {
+            throw table.kind() == RelationKind.SEQUENCE
+                    ? error
+                    : error.withHint("Try the COPY (SELECT ...) TO variant.");
+        }
+    }
+
+    private static SqlException wrongKind(String message, Relation table) {
+        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message + " \"" + table.name() + "\"");
+    }
+
+    /// Builds `SELECT columns FROM ONLY table`.
+    private static SelectStmt select(RangeVar name, Relation table, List<Relation.Column> columns) {
+        checkOrigin(table);
+        var targets = new ArrayList<ResTarget>();
+        for (var column : columns) {
+            targets.add(
+                    new ResTarget(
+                            column.name(),
+                            List.of(),
+                            new ColumnRef(List.of(column.name()), false, -1),
+                            -1));
+        }
+        var only =
+                new RangeVar(
+                        name.catalogname(),
+                        name.schemaname(),
+                        name.relname(),
+                        false,
+                        name.relpersistence(),
+                        null,
+                        name.location());
+        return SelectStmt.of(targets, List.of(only));
+    }
+
+    private RunningStatement copyOut(
+            PreparableStmt query,
+            CopyOptions options,
+            CompiledStatement compiled,
+            CopyProgress progress) {
+        var raw = compiled.source().raw();
+        var source =
+                new StatementSource(
+                        compiled.source().text(), new RawStmt(query, raw.from(), raw.to()));
+        var work = context.work();
+        var prepared = context.engine().prepare(source, List.of(), work);
+        if (!prepared.returnsRows()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "COPY query must have a RETURNING clause");
+        }
+        if (!prepared.isReadOnly()) {
+            context.block.checkWritable(CommandTag.of(query));
+        }
+        var columns = new ArrayList<CopyColumn>();
+        for (var column : prepared.columns()) {
+            columns.add(new CopyColumn(column.name(), column.type(), column.typmod()));
+        }
+        long count = 0;
+        try (var rows = context.engine().run(prepared, Session.NO_ARGUMENTS, work)) {
+            var sink = progress.counted(context.client.copyOut(options.isBinary(), columns.size()));
+            var writer = new CopyWriter(options, columns, sink, context.env.formats());
+            writer.begin();
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                writer.write(row);
+                count++;
+                context.progress.add(Progress.Counter.TUPLES_DONE, 1);
+            }
+            writer.end();
+        }
+        return RunningStatement.done("COPY " + count);
+    }
+}

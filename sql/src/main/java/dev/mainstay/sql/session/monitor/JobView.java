@@ -1,0 +1,101 @@
+package dev.mainstay.sql.session.monitor;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.JobStatus;
+import dev.mainstay.sql.session.MemberRows;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Builds `ha.jobs`, and what `ha.health` says about jobs, from the reports of the members.
+public final class JobView {
+
+    static final String REQUEST = "jobs";
+
+    private static final byte[] REQUEST_BYTES = REQUEST.getBytes(StandardCharsets.UTF_8);
+    private static final long EPOCH_MILLIS = 946_684_800_000L;
+
+    private JobView() {}
+
+    /// Returns a handler that reports this node's jobs, and passes all other requests on.
+    public static UnaryOperator<byte[]> handler(
+            Supplier<List<JobStatus>> jobs, UnaryOperator<byte[]> others) {
+        return request ->
+                Arrays.equals(request, REQUEST_BYTES)
+                        ? MemberRows.encode(jobs.get().stream().map(JobView::row).toList())
+                        : others.apply(request);
+    }
+
+    private static Map<String, @Nullable Object> row(JobStatus job) {
+        var row = new HashMap<String, @Nullable Object>();
+        row.put("name", job.name());
+        row.put("runs_on", job.isOnLeader() ? "leader" : "every node");
+        row.put("state", job.state().name().toLowerCase(Locale.ROOT));
+        row.put("needs_attention", job.state().needsAttention());
+        row.put("last_run", moment(job.lastRun()));
+        row.put("last_run_ms", job.lastRun() == 0 ? null : job.lastNanos() / 1e6);
+        row.put("last_success", moment(job.lastSuccess()));
+        row.put("failures", job.failures());
+        row.put("failing_since", moment(job.failingSince()));
+        var error = job.lastError();
+        if (error != null) {
+            row.put("last_failure", moment(error.at()));
+            row.put("sqlstate", error.code());
+            row.put("error", error.message());
+        }
+        return row;
+    }
+
+    private static @Nullable Long moment(long millis) {
+        return millis == 0 ? null : (millis - EPOCH_MILLIS) * 1_000;
+    }
+
+    /// Hides the errors from all but superusers. An error can quote a value of any table of any
+    /// database, whatever its privileges and policies are.
+    static List<Map<String, @Nullable Object>> visible(
+            List<Map<String, @Nullable Object>> rows, boolean isSuperuser) {
+        if (!isSuperuser) {
+            rows.forEach(row -> row.replace("error", "<insufficient privilege>"));
+        }
+        return rows;
+    }
+
+    /// Returns a sentence for each job of these members that needs attention. Every role may read
+    /// the sentences.
+    static List<String> problems(List<String> members, BiFunction<String, byte[], byte[]> ask) {
+        var problems = new ArrayList<String>();
+        for (var member : members) {
+            for (var job : rowsOf(member, ask)) {
+                if (Boolean.TRUE.equals(job.get("needs_attention"))) {
+                    problems.add(
+                            "the job \"%s\" is %s on %s: see ha.jobs"
+                                    .formatted(job.get("name"), job.get("state"), member));
+                }
+            }
+        }
+        return problems;
+    }
+
+    private static List<Map<String, @Nullable Object>> rowsOf(
+            String member, BiFunction<String, byte[], byte[]> ask) {
+        try {
+            var answer = ask.apply(member, REQUEST_BYTES);
+            return answer.length == 0 ? List.of() : MemberRows.decode(answer);
+        } catch (SqlException e) {
+            if (e.state() != SqlState.UNDEFINED_OBJECT) {
+                throw e;
+            }
+            // The member was removed just now.
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.mainstay.sql.session.monitor;
+
+import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionContext;
+import dev.mainstay.sql.session.Sessions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Builds `ha.progress`, and `pg_stat_progress_create_index` and `pg_stat_progress_copy` from this
+/// node's sessions. The store has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
+final class ProgressViews {
+
+    /// The request by which another member asks for [#tasks].
+    static final String REQUEST = "ha.progress";
+
+    private final SessionContext context;
+
+    ProgressViews(SessionContext context) {
+        this.context = context;
+    }
+
+    List<Map<String, @Nullable Object>> rows(boolean isOfCopy) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var session : context.node.open()) {
+            var task = session.progress().task();
+            if (task == null || task.name().startsWith("COPY") != isOfCopy) {
+                continue;
+            }
+            var row = new HashMap<String, @Nullable Object>();
+            row.put("pid", session.processId());
+            row.put("datid", Integer.toUnsignedLong(session.databaseOid()));
+            row.put("datname", session.activity().database());
+            if (maySee(session.activity().role())) {
+                row.put("relid", Integer.toUnsignedLong(task.table()));
+                row.put("command", task.name());
+                row.putAll(isOfCopy ? ofCopy(session.progress()) : ofIndex(session, task));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    /// Returns this node's rows of `ha.progress`.
+    static List<Map<String, @Nullable Object>> tasks(Sessions sessions) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        for (var session : sessions.open()) {
+            var progress = session.progress();
+            var task = progress.task();
+            if (task == null) {
+                continue;
+            }
+            var row = new HashMap<String, @Nullable Object>();
+            var activity = session.activity();
+            row.put("pid", session.processId());
+            row.put("role", activity.role());
+            row.put("datname", activity.database());
+            row.put("command", task.name());
+            row.put("query", activity.query());
+            if (task.name().startsWith("COPY")) {
+                row.put("tuples_done", ofCopy(progress).get("tuples_processed"));
+            } else {
+                long done = progress.count(Progress.Counter.TUPLES_DONE);
+                row.put("phase", task.phase());
+                row.put("tuples_done", done);
+                row.put(
+                        "tuples_total",
+                        Math.max(done, progress.count(Progress.Counter.TUPLES_TOTAL)));
+            }
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    /// Hides what the current user may not see in rows of `ha.progress`.
+    List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
+        for (var row : rows) {
+            if (row.get("role") instanceof Integer role && !maySee(role)) {
+                row.keySet().retainAll(Set.of("member", "pid", "datname"));
+            }
+        }
+        return rows;
+    }
+
+    private boolean maySee(int role) {
+        return context.state.isMemberOf(SessionViews.READ_ALL_STATS)
+                || context.state.isMemberOf(role);
+    }
+
+    private static Map<String, Object> ofCopy(Progress progress) {
+        long done = progress.count(Progress.Counter.TUPLES_DONE);
+        long excluded = progress.count(Progress.Counter.TUPLES_EXCLUDED);
+        return Map.of(
+                "type",
+                "PIPE",
+                "bytes_processed",
+                progress.count(Progress.Counter.BYTES),
+                "bytes_total",
+                0L,
+                "tuples_processed",
+                done + excluded == 0 ? progress.count(Progress.Counter.LINES_AHEAD) : done,
+                "tuples_excluded",
+                excluded);
+    }
+
+    private Map<String, Object> ofIndex(Session session, Progress.Task task) {
+        long done = session.progress().count(Progress.Counter.TUPLES_DONE);
+        // The total is an estimate.
+        long total = Math.max(done, session.progress().count(Progress.Counter.TUPLES_TOTAL));
+        var lockers = context.node.blockers(session.processId());
+        var row = new HashMap<String, Object>();
+        row.put("index_relid", Integer.toUnsignedLong(task.index()));
+        row.put("phase", task.phase());
+        row.put("lockers_total", (long) lockers.size());
+        row.put("lockers_done", 0L);
+        row.put("current_locker_pid", lockers.isEmpty() ? 0L : (long) lockers.getFirst());
+        row.put("blocks_total", total);
+        row.put("blocks_done", done);
+        row.put("tuples_total", total);
+        row.put("tuples_done", done);
+        row.put("partitions_total", 0L);
+        row.put("partitions_done", 0L);
+        return row;
+    }
+}

@@ -1,0 +1,466 @@
+package dev.mainstay.sql.txn.owner;
+
+import dev.mainstay.sql.txn.lock.FollowingRequests;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The locks that this node grants while it leads, to its own sessions and to those of other nodes.
+/// Thread-safe.
+///
+/// The invariant: a transaction cannot commit if another transaction may have held one of its locks
+/// in the meantime.
+///
+/// - A commit names the term in which its locks are held, and is void in any other term.
+/// - Within a term, the leader annuls another node's commits before it takes that node's locks
+///   away: [#revoke].
+/// - A new term begins with a grace period, in which the leader grants nothing and the members
+///   reclaim the locks of the previous leader. A later reclaim succeeds if the history of the term
+///   shows no conflicting lock.
+public final class LeaderLocks {
+    private static final long POLL_NANOS = 1_000_000;
+
+    /// The polling interval of blocked writers. It is long because all of them poll while the
+    /// election needs the processor.
+    private static final long TURN_NANOS = 10_000_000;
+
+    /// A transaction that neither takes nor releases a lock for this long is assumed to wait for
+    /// its client.
+    private static final long STILL_NANOS = 200_000_000;
+
+    /// How long a new leader keeps the history of its locks.
+    private static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final ReplicatedStore store;
+    private final Runnable ownReclaims;
+    private final LockTable table;
+    private final FollowingRequests following;
+    private final DescriptorRenewals renewals;
+
+    /// The ids of other nodes' open transactions that write to the log.
+    private final Set<Long> foreign = ConcurrentHashMap.newKeySet();
+
+    /// The number of owners that have begun to write to the log.
+    private final AtomicInteger committing = new AtomicInteger();
+
+    /// The newest term in which this node has led. Volatile: written under `this`.
+    private volatile Term newest = new Term(0, 0, 0, new CountDownLatch(0));
+
+    /// Volatile: written by the thread that hands the leadership over.
+    private volatile HandOver handOver = HandOver.NONE;
+
+    /// A term in which this node leads.
+    ///
+    /// @param previous the term of the previous leader; 0 if unknown
+    /// @param grace opens once the members have reclaimed their locks
+    private record Term(long number, long previous, long beganNanos, CountDownLatch grace) {}
+
+    private enum HandOver {
+        NONE,
+        /// Transactions that have not begun to write wait.
+        DRAINING,
+        /// Commits wait too.
+        SEALED
+    }
+
+    /// @param ownReclaims makes the sessions of this node reclaim their locks
+    /// @param heapLimit the heap bytes of one owner's row locks at which they spill
+    LeaderLocks(
+            ReplicatedStore store,
+            UnaryOperator<RowPosition> locator,
+            Runnable ownReclaims,
+            long heapLimit) {
+        table = new LockTable(heapLimit);
+        following = new FollowingRequests(table, locator);
+        this.ownReclaims = ownReclaims;
+        this.store = store;
+        renewals = new DescriptorRenewals(store);
+    }
+
+    private Term enter(long number) {
+        if (newest.number < number) {
+            begin(number);
+        }
+        var term = newest;
+        if (number == 0 || term.number != number) {
+            throw new LockOwner.LostException();
+        }
+        return term;
+    }
+
+    private synchronized void begin(long number) {
+        if (newest.number >= number) {
+            return;
+        }
+        table.beginTerm(number);
+        renewals.forget();
+        var grace = new CountDownLatch(1);
+        newest = new Term(number, store.termBefore(number), System.nanoTime(), grace);
+        Thread.ofVirtual()
+                .name("sql-lock-grace")
+                .start(() -> {
+                    try {
+                        store.awaitReclaims(number);
+                        ownReclaims.run();
+                    } finally {
+                        grace.countDown();
+                    }
+                });
+    }
+
+    /// Begins the grace period as soon as this node leads, and drops the lock history when it is
+    /// old. Must be called often; never blocks.
+    void followTerm() {
+        long number = store.term();
+        if (newest.number < number) {
+            begin(number);
+        } else if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
+            forgetHistory();
+        }
+    }
+
+    private synchronized void forgetHistory() {
+        if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
+            table.forgetHistory();
+        }
+    }
+
+    /// Waits briefly for the grace period to end. Returns false if it has not ended, or another
+    /// node leads.
+    public boolean awaitServing() {
+        return awaitUntil(System.nanoTime() + STILL_NANOS, this::isServing);
+    }
+
+    /// Whether this node leads, and the members have reclaimed their locks.
+    private boolean isServing() {
+        followTerm();
+        var term = newest;
+        return term.number == store.term() && term.grace.getCount() == 0;
+    }
+
+    /// Prepares a planned change of leader. Running writers get `patience` to finish, unless they
+    /// wait for their clients; new writers wait for the next leader. Then commits are held back
+    /// too, so that none is in flight when the term changes. The caller runs the returned action
+    /// when the change has succeeded or failed.
+    public Runnable prepareSwitchover(Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        awaitUntil(end, this::isServing);
+        handOver = HandOver.DRAINING;
+        for (long held = table.rowLocks(); held > 0; held = table.rowLocks()) {
+            long before = held;
+            long still = System.nanoTime() + STILL_NANOS;
+            if (!awaitUntil(still - end < 0 ? still : end, () -> table.rowLocks() != before)) {
+                break;
+            }
+        }
+        if (store.allows(Feature.LOCK_TERMS)) {
+            handOver = HandOver.SEALED;
+            awaitUntil(System.nanoTime() + STILL_NANOS, () -> committing.get() == 0);
+        }
+        return () -> handOver = HandOver.NONE;
+    }
+
+    /// Waits for a condition. Returns false at the deadline, or if another node leads.
+    private boolean awaitUntil(long endNanos, BooleanSupplier condition) {
+        while (store.term() != 0 && System.nanoTime() - endNanos < 0) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return false;
+    }
+
+    /// Creates an owner for a session of this node, which was just seen to lead in `term`.
+    LockOwner open(long term, int session) {
+        return new Owner(enter(term), session, false);
+    }
+
+    /// Creates an owner of node-local locks, which do not depend on who leads.
+    public LockOwner openOnNode(int session) {
+        var always = new Term(LockTable.EVERY_TERM, 0, 0, new CountDownLatch(0));
+        return new Owner(always, session, false);
+    }
+
+    /// Creates an owner for a session of another node. Throws [LockOwner.LostException] if this
+    /// node does not lead.
+    ///
+    /// @param term the term in which the other node believes this node to lead; 0 for any
+    public Owner openForeign(long term, int session) {
+        long now = store.term();
+        return new Owner(enter(term == 0 || term == now ? now : 0), session, true);
+    }
+
+    /// Whether the transaction with this id is still running on another node.
+    public boolean isForeign(long id) {
+        return foreign.contains(id);
+    }
+
+    public LockTable.Waits waits() {
+        return table.waits();
+    }
+
+    /// See [LockTable#blockers].
+    public List<Integer> blockers(int session) {
+        return table.blockers(session);
+    }
+
+    /// See [LockTable#list].
+    List<LockStatus> list(IntPredicate sessions) {
+        return table.list(sessions);
+    }
+
+    /// Takes away the locks of another node that is gone or silent. Its lease and commits are
+    /// annulled in the log first, so that the node can neither commit under these locks nor reclaim
+    /// them from a later leader.
+    ///
+    /// @param lease see [LockOwner.Tenure]; null for a node of an older build
+    public void revoke(@Nullable TxnId lease, Collection<Owner> owners) {
+        renewals.forget();
+        boolean isLeaseOver = false;
+        for (var owner : owners) {
+            if (lease != null && !isLeaseOver && !owner.isLost()) {
+                Annulment.await(store, lease, owner);
+                isLeaseOver = true;
+            }
+            owner.guarded.forEach(id -> Annulment.await(store, id, owner));
+        }
+        owners.forEach(Owner::release);
+    }
+
+    /// An owner in this node's lock table.
+    public final class Owner implements LockOwner {
+        private final LockTable.Owner owner;
+        private final Term term;
+        private final boolean isForeign;
+
+        /// The ids under which another node may commit with these locks.
+        private final Set<TxnId> guarded;
+
+        private final AtomicBoolean isCommitting = new AtomicBoolean();
+
+        /// Volatile: another node's requests are served by several threads.
+        private volatile boolean isWriting;
+
+        private Owner(Term term, int session, boolean isForeign) {
+            this.owner = new LockTable.Owner(term.number, session);
+            this.term = term;
+            this.isForeign = isForeign;
+            guarded = isForeign ? ConcurrentHashMap.newKeySet() : Set.of();
+        }
+
+        @Override
+        public Tenure tenure() {
+            return new Tenure(term.number, null, 0);
+        }
+
+        @Override
+        public void setDeadlockTimeout(long millis) {
+            owner.deadlockTimeoutMillis = millis;
+        }
+
+        @Override
+        public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
+            while (isHeldBack(request)) {
+                pause();
+            }
+            checkNotLost();
+            return acquire(request, isWaiting, timeoutNanos);
+        }
+
+        @Override
+        public @Nullable RowPosition takeFollowing(
+                RowPosition row, int mode, boolean isWaiting, long timeoutNanos) {
+            return following.acquire(
+                    owner, row, mode, request -> take(request, isWaiting, timeoutNanos));
+        }
+
+        /// Takes a lock without waiting. Returns false if it would have to wait for anything.
+        public boolean takeNow(LockRequest request) {
+            checkNotLost();
+            return !isHeldBack(request)
+                    && !request.isWaitForHolders()
+                    && acquire(request, false, 0);
+        }
+
+        private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
+            if (request.isWaitForHolders() && isWaiting) {
+                // Later holders must see what the waiting session has committed on another node.
+                store.catchUp();
+            }
+            isWriting |= !request.isForReading();
+            boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
+            // When the term ends, a holder leaves this table and keeps its lock at the next leader.
+            // A waiter that is woken by that has not got the lock.
+            checkNotLost();
+            return isGranted;
+        }
+
+        /// Whether the request must wait until a change of leader is complete.
+        private boolean isHeldBack(LockRequest request) {
+            return term.grace.getCount() > 0
+                    || table.isReserved(request)
+                    || (handOver != HandOver.NONE
+                            && !isWriting
+                            && !request.isForReading()
+                            && term.number != LockTable.EVERY_TERM);
+        }
+
+        private void pause() {
+            checkNotLost();
+            table.check(owner);
+            try {
+                if (term.grace.getCount() == 0) {
+                    LockSupport.parkNanos(TURN_NANOS);
+                } else {
+                    var _ = term.grace.await(TURN_NANOS, TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw LockTable.cancelled();
+            }
+        }
+
+        private void checkNotLost() {
+            if (isLost()) {
+                throw new LostException();
+            }
+        }
+
+        @Override
+        public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
+            checkNotLost();
+            var lease = former.lease();
+            // The status is read first, because the log may forget it between the two calls.
+            boolean wasKept =
+                    lease == null
+                            || (store.status(lease) == null
+                                    && store.remembersOutcomesSince(former.confirmed()));
+            isWriting = true;
+            return former.term() == term.previous && wasKept && table.reclaim(owner, locks);
+        }
+
+        @Override
+        public void reduce(Map<Key, Integer> kept) {
+            showCommits();
+            table.reduce(owner, kept);
+        }
+
+        /// Waits until this node has applied what a remote owner committed under its locks, since
+        /// the next holder must see that.
+        private void showCommits() {
+            if (isForeign && isWriting) {
+                store.catchUp();
+            }
+        }
+
+        @Override
+        public long guard(long number, byte[] descriptor) {
+            if (descriptor.length == 0) {
+                beginCommit();
+            }
+            checkNotLost();
+            if (isForeign) {
+                guarded.add(new TxnId(0, number));
+                foreign.add(number);
+            }
+            if (descriptor.length > 0) {
+                renewals.renew(Key.copyOf(descriptor));
+            }
+            return term.number;
+        }
+
+        /// Counts the commit before it checks for a switchover, so that [#prepareSwitchover] cannot
+        /// miss it.
+        private void beginCommit() {
+            while (true) {
+                if (isCommitting.compareAndSet(false, true)) {
+                    committing.incrementAndGet();
+                }
+                if (handOver != HandOver.SEALED) {
+                    return;
+                }
+                endCommit();
+                pause();
+            }
+        }
+
+        private void endCommit() {
+            if (isCommitting.compareAndSet(true, false)) {
+                committing.decrementAndGet();
+            }
+        }
+
+        @Override
+        public void commitUnder(TxnId id) {
+            checkNotLost();
+            if (isForeign) {
+                guarded.add(id);
+            }
+        }
+
+        /// Moves one lock to another owner. Nodes of older builds release single locks this way.
+        public void handOver(Key key, Owner heir) {
+            heir.isWriting = true;
+            table.handOver(owner, heir.owner, key);
+        }
+
+        @Override
+        public void detach() {
+            table.detach(owner);
+        }
+
+        @Override
+        public void cancel() {
+            table.setCancelled(owner, true);
+        }
+
+        @Override
+        public void resume() {
+            table.setCancelled(owner, false);
+        }
+
+        @Override
+        public void release() {
+            showCommits();
+            try {
+                following.moveWaitersOf(owner);
+            } finally {
+                table.release(owner);
+                endCommit();
+                guarded.forEach(id -> foreign.remove(id.low()));
+            }
+        }
+
+        @Override
+        public @Nullable LockStatus awaited() {
+            return table.awaited(owner);
+        }
+
+        @Override
+        public boolean isLost() {
+            return term.number != LockTable.EVERY_TERM && store.term() != term.number;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package dev.mainstay.sql.txn.owner;
+
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+
+/// The registry of this node's transactions and sessions that hold locks, on whichever node leads.
+/// It reclaims their locks from a new leader, even while they wait for their clients. Thread-safe.
+public final class LocalLockOwners {
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    /// The heap bytes of one owner's row locks at which they spill.
+    final long heapLimit;
+
+    public final LoadedKeys loadedKeys = new LoadedKeys();
+
+    private final ReplicatedStore store;
+    private final LeaderLocks locks;
+    private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
+
+    public LocalLockOwners(
+            ReplicatedStore store, UnaryOperator<RowPosition> locator, long heapLimit) {
+        this.heapLimit = heapLimit;
+        this.store = store;
+        this.locks = new LeaderLocks(store, locator, this::reclaimAll, heapLimit);
+    }
+
+    public LeaderLocks locks() {
+        return locks;
+    }
+
+    /// Creates an owner in the leader's lock table. Waits for a leader, and fails with 57P03 if
+    /// there is none.
+    LockOwner open(int session, boolean isOnNode) {
+        if (isOnNode) {
+            return locks.openOnNode(session);
+        }
+        long term = store.term();
+        return term == 0 ? store.openRemoteOwner(session) : locks.open(term, session);
+    }
+
+    void add(OwnedLocks owner) {
+        all.add(owner);
+    }
+
+    void remove(OwnedLocks owner) {
+        all.remove(owner);
+    }
+
+    /// Starts reclaiming locks in the background if the leader has changed. Must be called often;
+    /// never blocks.
+    public void followLeader() {
+        locks.followTerm();
+        for (var owner : all) {
+            if (owner.beginRecovery()) {
+                Thread.ofVirtual().name("sql-locks").start(owner::recoverInBackground);
+            }
+        }
+    }
+
+    /// Returns when every owner has reclaimed its locks from the current leader, or has failed to.
+    /// Spilled locks need only be reserved.
+    public void reclaimAll() {
+        var threads = new HashMap<OwnedLocks, Thread>();
+        all.forEach(owner ->
+                threads.put(owner, Thread.ofVirtual().name("sql-locks").start(owner::recover)));
+        try {
+            for (var reclaim : threads.entrySet()) {
+                boolean isDone = false;
+                while (!isDone) {
+                    isDone = reclaim.getValue().join(POLL) || reclaim.getKey().hasReserved();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Lists the table and advisory locks of this node's sessions, and all locks that they wait
+    /// for.
+    public List<LockStatus> list() {
+        var shown = new ArrayList<LockStatus>();
+        all.forEach(owner -> owner.listInto(shown));
+        return shown;
+    }
+
+    /// Lists the same as [#list] for the sessions of other nodes. Empty unless this node leads.
+    public List<LockStatus> listRemote(IntPredicate isForeign) {
+        return store.term() == 0 ? List.of() : locks.list(isForeign);
+    }
+
+    /// Returns the process ids of the sessions that block a session. All of them may be on any
+    /// node.
+    public List<Integer> blockers(int session) {
+        var here = locks.blockers(session);
+        return !here.isEmpty() || store.term() != 0 ? here : store.remoteBlockers(session);
+    }
+}

@@ -1,0 +1,491 @@
+package dev.mainstay.sql.txn.owner;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The locks of one transaction, or the advisory locks of one session, on whichever node leads.
+///
+/// When the leader changes, the locks are reclaimed from the next leader. If that fails they are
+/// forfeited, and [#checkKept] throws from then on. See [LeaderLocks] for the leader's side.
+///
+/// The session's thread takes and releases locks. Other threads cancel waits, list the locks and
+/// reclaim them. `held` and `owner` change only under `mutex`, which is never held during a wait
+/// for a lock.
+public final class OwnedLocks {
+    private static final byte[] NO_TABLE = {};
+
+    private final LocalLockOwners owners;
+    private final int session;
+    private final boolean isOnNode;
+    private final LongSupplier deadlockMillis;
+    private final ReentrantLock mutex = new ReentrantLock();
+    private final AtomicBoolean isRecovering = new AtomicBoolean();
+
+    private final HeldLocks held;
+
+    /// The requests that [#takePipelined] has sent, and the owner through which it sent them.
+    private final List<LockRequest> pending = new ArrayList<>(0);
+
+    private @Nullable LockOwner pendingAt;
+
+    private long timeoutNanos;
+
+    /// The id of the load if the transaction stores rows ahead of its commit, else 0.
+    private long announced;
+
+    /// Volatile, like the next three: written under `mutex` or by a canceller, read by any thread.
+    private volatile @Nullable LockOwner owner;
+
+    private volatile Loss loss = Loss.NONE;
+    private volatile boolean isCancelled;
+
+    /// The owner through which spilled locks are being reclaimed, once it has reserved them.
+    private volatile @Nullable LockOwner reserver;
+
+    /// Which locks were forfeited.
+    private enum Loss {
+        NONE,
+        /// Only ACCESS SHARE locks. A snapshot stays correct without them, so reading may continue.
+        READ_LOCKS,
+        OTHERS
+    }
+
+    /// @param session the session's process id; 0 for the node's own work
+    /// @param isOnNode see [LeaderLocks#openOnNode]
+    public OwnedLocks(
+            LocalLockOwners owners, int session, boolean isOnNode, LongSupplier deadlockMillis) {
+        this.deadlockMillis = deadlockMillis;
+        this.owners = owners;
+        held = new HeldLocks(owners.heapLimit);
+        this.session = session;
+        this.isOnNode = isOnNode;
+    }
+
+    public void setTimeout(long nanos) {
+        timeoutNanos = nanos;
+    }
+
+    /// Clears an earlier cancellation, so that the new statement can wait for locks.
+    public void beginStatement() {
+        if (isCancelled) {
+            isCancelled = false;
+            var present = owner;
+            if (present != null) {
+                present.resume();
+            }
+        }
+    }
+
+    public void cancel() {
+        isCancelled = true;
+        var present = owner;
+        if (present != null) {
+            present.cancel();
+        }
+    }
+
+    int size() {
+        return held.size();
+    }
+
+    public int modes(Key key) {
+        return held.modes(key);
+    }
+
+    public boolean holds(LockRequest request) {
+        return held.includes(request);
+    }
+
+    /// Takes a lock unless it is already held. Returns false only with [LockWait#NEVER].
+    public boolean take(LockRequest request, LockWait wait) {
+        return holds(request) || ask(request, wait);
+    }
+
+    /// Takes a lock even if a stronger one includes it.
+    public boolean ask(LockRequest request, LockWait wait) {
+        return atLeader(present -> {
+            checkKept(!request.isForReading());
+            present.setDeadlockTimeout(deadlockMillis.getAsLong());
+            boolean isTaken = present.take(request, wait == LockWait.BLOCK, timeoutNanos);
+            if (isTaken) {
+                record(present, List.of(request));
+            }
+            return isTaken;
+        });
+    }
+
+    /// See [LockOwner#takeFollowing].
+    public Optional<RowPosition> takeFollowing(RowPosition row, int mode, LockWait wait) {
+        return atLeader(present -> {
+            checkKept(true);
+            present.setDeadlockTimeout(deadlockMillis.getAsLong());
+            var locked = present.takeFollowing(row, mode, wait == LockWait.BLOCK, timeoutNanos);
+            if (locked != null) {
+                record(present, List.of(new LockRequest(locked.key(), mode)));
+            }
+            return Optional.ofNullable(locked);
+        });
+    }
+
+    /// Tries to take locks without waiting. Returns false if it has taken only some.
+    public boolean takeFree(List<LockRequest> requests) {
+        return atLeader(present -> {
+            checkKept(true);
+            var taken = present.takeFree(requests);
+            record(present, taken);
+            return taken.size() == requests.size();
+        });
+    }
+
+    /// Records granted locks. A grant from a leader that has been lost since does not count,
+    /// because a reclaim may have missed it.
+    private void record(LockOwner granter, List<LockRequest> requests) {
+        mutex.lock();
+        try {
+            if (!granter.equals(owner) || granter.isLost()) {
+                throw new LostException();
+            }
+            requests.forEach(held::add);
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    public boolean takePipelined(LockRequest request) {
+        var present = pending.isEmpty() ? owner : pendingAt;
+        if (present == null || holds(request)) {
+            return false;
+        }
+        present.setDeadlockTimeout(deadlockMillis.getAsLong());
+        if (!present.takePipelined(request, timeoutNanos)) {
+            return false;
+        }
+        pendingAt = present;
+        pending.add(request);
+        return true;
+    }
+
+    public void awaitPipelined(boolean isWanted) {
+        var granter = pendingAt;
+        if (granter == null) {
+            return;
+        }
+        var requests = List.copyOf(pending);
+        pendingAt = null;
+        pending.clear();
+        boolean isGranted = false;
+        try {
+            granter.awaitPipelined(isWanted);
+            if (isWanted) {
+                record(granter, requests);
+                isGranted = true;
+            }
+        } catch (LostException _) {
+            if (isWanted) {
+                requests.forEach(request -> take(request, LockWait.BLOCK));
+                isGranted = true;
+            }
+        } finally {
+            if (!isGranted) {
+                granter.awaitPipelined(false);
+                var kept = new HashMap<Key, Integer>();
+                requests.forEach(request -> kept.put(request.key(), modes(request.key())));
+                reduce(kept);
+            }
+        }
+    }
+
+    public long mark() {
+        return held.mark();
+    }
+
+    /// Releases all locks taken since the mark.
+    public void rollbackTo(long mark) {
+        held.undoSince(mark, this::reduce);
+    }
+
+    /// Invalidates all marks.
+    public void forgetMarks() {
+        held.forgetMarks();
+    }
+
+    /// Releases all but the given modes of the given keys. Never fails.
+    public void reduce(Map<Key, Integer> kept) {
+        mutex.lock();
+        try {
+            var forgotten = held.reduce(kept);
+            var present = owner;
+            if (present != null && !forgotten.isEmpty()) {
+                present.reduce(forgotten);
+            }
+        } catch (LostException _) {
+            // The reclaim at the next leader names only what is still held.
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// Runs `taking`, then releases the modes that it added to the key.
+    public void passThrough(Key key, Runnable taking) {
+        int before = modes(key);
+        taking.run();
+        if (modes(key) != before) {
+            reduce(Map.of(key, before));
+        }
+    }
+
+    public boolean hasLost() {
+        return loss != Loss.NONE;
+    }
+
+    /// Throws 40001 if locks were forfeited.
+    ///
+    /// @param isWriting if false, the loss of read locks is ignored
+    void checkKept(boolean isWriting) {
+        if (loss == Loss.OTHERS || (loss == Loss.READ_LOCKS && isWriting)) {
+            throw lost();
+        }
+    }
+
+    public static SqlException lost() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access because the transaction has lost its locks")
+                .withDetail(
+                        "The leader has changed or was out of reach, and another session may have"
+                                + " had one of the locks meanwhile.")
+                .withHint("The transaction might succeed if retried.");
+    }
+
+    /// Prepares a commit: ensures that the transaction and its session hold all their locks at one
+    /// leader, which will annul the commit before it revokes them. Returns the term that the commit
+    /// must name, or 0 if there are no locks.
+    ///
+    /// @param advisory the session's locks
+    /// @param commit the commit's id in the log, which differs from `number` if there is an
+    ///   idempotency key
+    public long lockTerm(OwnedLocks advisory, long number, TxnId commit) {
+        if (owner == null && advisory.owner == null) {
+            return 0;
+        }
+        return atLeader(present -> {
+            var other = advisory.owner == null ? present : advisory.currentOwner();
+            checkKept(true);
+            advisory.checkKept(true);
+            if (commit.high() != 0) {
+                present.commitUnder(commit);
+            }
+            long term = present.guard(number, NO_TABLE);
+            if (term != other.tenure().term() || other.isLost() || present.isLost()) {
+                throw new LostException();
+            }
+            return term;
+        });
+    }
+
+    /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing.
+    public void checkAtEnd() {
+        var present = owner;
+        if (present != null && present.isLost() && !held.hasOnlyReadLocks()) {
+            var _ = atLeader(LockOwner::tenure);
+        }
+        checkKept(false);
+    }
+
+    /// Tells the leader, and every later leader, that a transaction stores rows ahead of its
+    /// commit, so that they are not deleted as leftovers.
+    public void announce(long number) {
+        var _ =
+                atLeader(present -> {
+                    present.guard(number, NO_TABLE);
+                    record(present, List.of());
+                    announced = number;
+                    return true;
+                });
+    }
+
+    /// See [DescriptorRenewals].
+    public void renew(long number, byte[] descriptor) {
+        var _ = atLeader(present -> present.guard(number, descriptor));
+    }
+
+    /// Repeats `work` until a leader has served it. Fails with 57P03 if no leader does for ten
+    /// seconds.
+    private <T> T atLeader(Function<LockOwner, T> work) {
+        var retry = new LeaderRetry();
+        while (true) {
+            try {
+                return work.apply(currentOwner());
+            } catch (LostException _) {
+                retry.pause(isCancelled);
+            }
+        }
+    }
+
+    private LockOwner currentOwner() {
+        var present = owner;
+        while (present == null || present.isLost()) {
+            moveFrom(present);
+            present = owner;
+            if (present != null && present.isLost()) {
+                throw new LostException();
+            }
+        }
+        return present;
+    }
+
+    /// Replaces a lost owner by one at the current leader, unless another thread already has.
+    private void moveFrom(@Nullable LockOwner former) {
+        var next = owners.open(session, isOnNode);
+        mutex.lock();
+        try {
+            if (Objects.equals(former, owner)) {
+                if (former == null) {
+                    owners.add(this);
+                } else {
+                    reclaim(former, next);
+                }
+                owner = next;
+                if (isCancelled) {
+                    next.cancel();
+                }
+            }
+        } finally {
+            boolean isUsed = next.equals(owner);
+            reserver = null;
+            mutex.unlock();
+            var unused = isUsed ? former : next;
+            if (unused != null) {
+                unused.release();
+            }
+        }
+    }
+
+    private void reclaim(LockOwner former, LockOwner next) {
+        if (!held.reclaim(former.tenure(), next, () -> reserver = next)) {
+            loss = loss != Loss.OTHERS && held.hasOnlyReadLocks() ? Loss.READ_LOCKS : Loss.OTHERS;
+            held.clear();
+        }
+        if (announced != 0) {
+            next.guard(announced, NO_TABLE);
+        }
+    }
+
+    /// Whether a reclaim is running that needs no grace period any more. Any thread.
+    boolean hasReserved() {
+        var next = reserver;
+        return next != null && !next.isLost();
+    }
+
+    /// Returns true if the leader is lost and the caller must run [#recoverInBackground]. Any
+    /// thread.
+    boolean beginRecovery() {
+        var present = owner;
+        return present != null && present.isLost() && isRecovering.compareAndSet(false, true);
+    }
+
+    void recoverInBackground() {
+        try {
+            recover();
+        } finally {
+            isRecovering.set(false);
+        }
+    }
+
+    /// Tries once to reclaim the locks if their leader is lost. Any thread.
+    void recover() {
+        var present = owner;
+        try {
+            if (present != null && present.isLost()) {
+                moveFrom(present);
+            }
+        } catch (LostException | SqlException _) {
+            // No leader responds yet; the next attempt follows soon.
+        }
+    }
+
+    /// Adds the held table and advisory locks and the awaited lock to a list. Any thread.
+    void listInto(List<LockStatus> shown) {
+        int pid = session;
+        if (pid != 0) {
+            held.listInto(shown, pid);
+            var awaited = awaited();
+            if (awaited != null) {
+                shown.add(awaited);
+            }
+        }
+    }
+
+    /// Returns the awaited lock, or null. Any thread.
+    public @Nullable LockStatus awaited() {
+        var present = owner;
+        return present == null ? null : present.awaited();
+    }
+
+    /// Hands the locks to the caller, who releases them once a commit is decided. They are not
+    /// reclaimed after a change of leader, since the commit is void under another leader.
+    public @Nullable LockOwner detach() {
+        var present = leave();
+        if (present != null) {
+            present.detach();
+        }
+        return present;
+    }
+
+    /// Undoes [#detach].
+    public void takeBack(LockOwner detached) {
+        owner = detached;
+        owners.add(this);
+    }
+
+    private @Nullable LockOwner leave() {
+        if (owner == null) {
+            return null;
+        }
+        mutex.lock();
+        try {
+            var present = owner;
+            owner = null;
+            owners.remove(this);
+            return present;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// Releases all locks. The object can then be used again.
+    public void release() {
+        var granter = pendingAt;
+        if (granter != null) {
+            granter.awaitPipelined(false);
+            pendingAt = null;
+            pending.clear();
+        }
+        var present = leave();
+        if (present != null) {
+            present.release();
+        }
+        held.clear();
+        held.forgetMarks();
+        loss = Loss.NONE;
+    }
+}

@@ -1,0 +1,10 @@
+/// Holds the locks of this node's transactions and sessions at the leader, and reclaims them from a
+/// new leader. Start at [OwnedLocks], then read [LeaderLocks].
+///
+/// - One owner: [HeldLocks], [SessionLocks], [LeaderRetry].
+/// - All owners of the node: [LocalLockOwners], [LoadedKeys].
+/// - The leader's side: [Annulment], [DescriptorRenewals].
+@NullMarked
+package dev.mainstay.sql.txn.owner;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package dev.mainstay.sql.session.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.service.JobStatus;
+import dev.mainstay.sql.service.JobStatus.State;
+import dev.mainstay.sql.session.MemberRows;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What `ha.jobs` and `ha.health` show of a job's error, and to whom.
+class JobViewTest {
+
+    private static final JobStatus.Failure ERROR = new JobStatus.Failure(1, "22P02", "a secret");
+
+    private final byte[] report =
+            JobView.handler(
+                            () ->
+                                    List.of(
+                                            job("lasting", State.FAILING),
+                                            job("passing", State.RETRYING)),
+                            _ -> new byte[0])
+                    .apply(JobView.REQUEST.getBytes(UTF_8));
+
+    private static JobStatus job(String name, State state) {
+        return new JobStatus(name, false, state, 1, 1, 0, 1, 1, ERROR);
+    }
+
+    @Test
+    void anError_isShownOnlyToSuperusers() {
+        assertThat(JobView.visible(MemberRows.decode(report), true).getFirst())
+                .containsEntry("error", "a secret");
+        assertThat(JobView.visible(MemberRows.decode(report), false).getFirst())
+                .containsEntry("sqlstate", "22P02")
+                .containsEntry("error", "<insufficient privilege>");
+    }
+
+    @Test
+    void health_namesTheFailuresThatLast_withoutTheirErrors() {
+        var ofOlderBuild = MemberRows.encode(List.of());
+
+        var problems =
+                JobView.problems(
+                        List.of("n0", "n1"),
+                        (member, _) -> member.equals("n1") ? report : ofOlderBuild);
+
+        assertThat(problems).containsExactly("the job \"lasting\" is failing on n1: see ha.jobs");
+    }
+}

@@ -1,0 +1,303 @@
+package dev.mainstay.sql.txn.owner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.ReadSet;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.txn.store.TransactionStatus;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Two nodes that write, of which one leads.
+class LeaderLocksTest {
+
+    private static final byte[] ROW = {'t', 1};
+    private static final byte[] OTHER_ROW = {'t', 2};
+    private static final byte[] DESCRIPTOR = DatabaseKeys.descriptor(DatabaseKeys.FIRST, 7);
+    private static final int SHARE = TableLockMode.SHARE;
+    private static final SessionLocks.Name NAME = new SessionLocks.Name(1, false);
+
+    private final MemoryReplica first = new MemoryReplica();
+    private final MemoryReplica second = new MemoryReplica(first).standby();
+    private final TransactionManager leader = first.newTransactionManager();
+    private final TransactionManager follower = second.newTransactionManager();
+
+    @BeforeEach
+    void createTable() {
+        var transaction = begin(leader);
+        transaction.put(DESCRIPTOR, new byte[] {1});
+        leader.commit(transaction);
+    }
+
+    private static Transaction begin(TransactionManager transactions) {
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
+        transaction.beginStatement(true);
+        return transaction;
+    }
+
+    /// One that has written a row, as the engine does it.
+    private static Transaction writer(TransactionManager transactions) {
+        var transaction = begin(transactions);
+        assertThat(transaction.tables().lockForWriting(7)).isTrue();
+        transaction.put(ROW, new byte[] {1});
+        return transaction;
+    }
+
+    private static void assertFails(TransactionManager transactions, Transaction transaction) {
+        assertThatThrownBy(() -> transactions.commit(transaction))
+                .isInstanceOfSatisfying(
+                        SqlException.class,
+                        e -> assertThat(e.state()).isEqualTo(SqlState.T_R_SERIALIZATION_FAILURE));
+    }
+
+    /// The next leader does not hear from this one during its grace period.
+    private void failOver() {
+        first.setSilent();
+        changeLeader();
+    }
+
+    private static boolean isFree(TransactionManager transactions, byte[] row) {
+        var transaction = begin(transactions);
+        boolean isFree = transaction.lock(row, RowLockMode.UPDATE, LockWait.NEVER);
+        transactions.rollback(transaction);
+        return isFree;
+    }
+
+    private static boolean lock(SessionLocks session) {
+        return session.take(NAME, false, false, LockWait.NEVER, 0, () -> {});
+    }
+
+    private void changeLeader() {
+        first.setStandby(true);
+        second.setStandby(false);
+    }
+
+    @Test
+    void writersOfAllNodes_waitForEachOther() {
+        var there = begin(follower);
+        there.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        there.put(ROW, new byte[] {1});
+        var here = begin(leader);
+
+        assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(here.tables().lock(7, SHARE, LockWait.NEVER)).isTrue();
+        assertThat(begin(follower).tables().lock(7, 3, LockWait.NEVER)).isFalse();
+        follower.commit(there);
+        assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+        assertThat(here.getNewest(ROW)).isNotNull();
+    }
+
+    @Test
+    void aFormerLeader_grantsNothingToAWaiter() throws Exception {
+        var request = new LockRequest(Key.copyOf(ROW), RowLockMode.UPDATE.mode());
+        var holder = leader.locks().openForeign(0, 1);
+        var waiter = leader.locks().openForeign(0, 2);
+        assertThat(holder.take(request, true, 0)).isTrue();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var waiting = threads.submit(() -> waiter.take(request, true, 0));
+            while (waiter.awaited() == null && !waiting.isDone()) {
+                Thread.sleep(1);
+            }
+            changeLeader();
+            // A holder does this once it has reclaimed the lock from the next leader.
+            holder.release();
+
+            assertThatThrownBy(waiting::get).hasCauseInstanceOf(LockOwner.LostException.class);
+        }
+    }
+
+    @Test
+    void aWriterGoesOn_whenAnotherNodeLeads() {
+        var writer = writer(leader);
+        changeLeader();
+        writer.beginStatement(true);
+        writer.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        writer.put(OTHER_ROW, new byte[] {1});
+
+        assertThat(begin(follower).lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        leader.commit(writer);
+        assertThat(begin(follower).lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+    }
+
+    @Test
+    void aSwitchover_carriesAllLocksOver() {
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
+        assertThat(lock(session)).isTrue();
+        var locker = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
+        locker.beginStatement(true);
+        locker.tables().lock(7, SHARE, LockWait.BLOCK);
+        locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        locker.put(OTHER_ROW, new byte[] {1});
+        changeLeader();
+
+        assertThat(isFree(follower, ROW)).isFalse();
+        assertThat(begin(follower).tables().lock(7, 3, LockWait.NEVER)).isFalse();
+        assertThat(lock(follower.newSession(2, DatabaseKeys.FIRST))).isFalse();
+        leader.commit(locker);
+        assertThat(isFree(follower, ROW)).isTrue();
+    }
+
+    @Test
+    void afterAFailover_locksAreReclaimed_ifNobodyElseHasHadThem() {
+        var locker = writer(leader);
+        locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        failOver();
+        assertThat(isFree(follower, OTHER_ROW)).isTrue();
+        leader.commit(locker);
+        assertThat(begin(follower).getCommitted(ROW)).isNotNull();
+    }
+
+    @Test
+    void aCommitFails_ifSomebodyElseHasHadOneOfItsLocks_thoughNothingChanged() {
+        var locker = writer(leader);
+        locker.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        var idle = begin(leader);
+        idle.lock(ROW, RowLockMode.SHARE, LockWait.BLOCK);
+        failOver();
+        assertThat(isFree(follower, OTHER_ROW)).isTrue();
+        assertThat(isFree(follower, ROW)).isTrue();
+        assertFails(leader, locker);
+        assertFails(leader, idle);
+    }
+
+    @Test
+    void locksAreNotReclaimed_pastALeaderThatNeverHeardOfThem() {
+        var locker = writer(leader);
+        failOver();
+        assertThat(isFree(follower, OTHER_ROW)).isTrue();
+        second.setStandby(false);
+        assertFails(leader, locker);
+    }
+
+    @Test
+    void aReader_goesOnWithoutItsLock_butCannotWrite() {
+        var readers = List.of(begin(leader), begin(leader));
+        readers.forEach(reader -> reader.tables().lock(7, 1, LockWait.BLOCK));
+        failOver();
+        assertThat(begin(follower).tables().lock(7, 8, LockWait.NEVER)).isTrue();
+        assertThat(readers.getFirst().tables().lock(8, 1, LockWait.BLOCK)).isTrue();
+        leader.commit(readers.getFirst());
+        readers.getLast().put(ROW, new byte[] {1});
+        assertFails(leader, readers.getLast());
+    }
+
+    @Test
+    void aWriterThatLostItsLocks_cannotCommit_whereAnotherKeepsWritersOut() {
+        var writer = writer(leader);
+        failOver();
+        assertThat(begin(follower).tables().lock(7, SHARE, LockWait.NEVER)).isTrue();
+        assertFails(leader, writer);
+    }
+
+    @Test
+    void inAMixedCluster_aLockThatKeepsWritersOut_renewsTheDescriptor() {
+        first.setFormat(2);
+        long before = ReadSet.revision(first.record(DESCRIPTOR));
+        var locker = writer(leader);
+        locker.tables().lock(7, SHARE, LockWait.BLOCK);
+        assertThat(ReadSet.revision(first.record(DESCRIPTOR))).isGreaterThan(before);
+        leader.commit(locker);
+    }
+
+    @Test
+    void revokedLocks_areNotReclaimedFromTheNextLeader() {
+        var lease = new TxnId(1, 1);
+        var owner = leader.locks().openForeign(0, 1);
+        var tenure = new LockOwner.Tenure(first.term(), lease, 0);
+        leader.locks().revoke(lease, List.of(owner));
+        changeLeader();
+        var locks = Map.of(Key.wrap(ROW), 1 << 4);
+        assertThat(follower.locks().openForeign(0, 1).reclaim(tenure, locks)).isFalse();
+        var other = new LockOwner.Tenure(tenure.term(), new TxnId(1, 2), 0);
+        assertThat(follower.locks().openForeign(0, 1).reclaim(other, locks)).isTrue();
+    }
+
+    @Test
+    void whoIsGivenUp_cannotCommit() {
+        var place = leader.locks().openForeign(0, 1);
+        var locker = follower.begin(Isolation.READ_COMMITTED, false, 0);
+        place.guard(locker.id(), new byte[0]);
+        locker.beginStatement(true);
+        locker.put(ROW, new byte[] {1});
+
+        leader.locks().revoke(null, List.of(place));
+
+        assertFails(follower, locker);
+    }
+
+    @Test
+    void whoIsGivenUp_cannotCommit_underAKeyEither() {
+        var attempt = follower.attempt("order 1");
+        var place = leader.locks().openForeign(0, 1);
+        var locker = follower.begin(Isolation.READ_COMMITTED, false, 0);
+        place.guard(locker.id(), new byte[0]);
+        place.commitUnder(attempt.id());
+
+        leader.locks().revoke(null, List.of(place));
+
+        assertThat(first.status(attempt.id())).isEqualTo(TransactionStatus.ABORTED);
+        assertThat(follower.attempt("order 1").id()).isNotEqualTo(attempt.id());
+    }
+
+    @Test
+    void beforeAnotherNodeLeads_whoHasLocksMayEnd_andOthersWait() throws Exception {
+        var holder = begin(leader);
+        holder.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var quiet =
+                    threads.submit(() -> leader.locks().prepareSwitchover(Duration.ofMinutes(1)));
+            var probe = new LockRequest(Key.copyOf((byte) 't', (byte) 9), 1);
+            for (boolean isOpen = true; isOpen; ) {
+                var owner = leader.locks().openForeign(0, 1);
+                isOpen = owner.takeNow(probe);
+                owner.release();
+            }
+            var late = begin(leader);
+            var waiting = threads.submit(() -> late.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK));
+            assertThat(holder.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
+            leader.rollback(holder);
+            var end = quiet.get();
+            assertThat(waiting.isDone()).isFalse();
+
+            changeLeader();
+            end.run();
+
+            assertThat(waiting.get()).isTrue();
+            assertThat(begin(follower).lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        }
+    }
+
+    @Test
+    void aSession_commitsNothing_onceSomebodyElseHasHadItsAdvisoryLock() {
+        var session = leader.newSession(1, DatabaseKeys.FIRST);
+        assertThat(lock(session)).isTrue();
+        failOver();
+        var other = follower.newSession(2, DatabaseKeys.FIRST);
+        assertThat(lock(other)).isTrue();
+        other.close();
+
+        var later = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
+        later.beginStatement(true);
+        later.put(ROW, new byte[] {1});
+        assertFails(leader, later);
+        assertThat(session.hasLost()).isTrue();
+    }
+}

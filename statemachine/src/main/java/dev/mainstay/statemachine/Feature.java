@@ -1,0 +1,127 @@
+package dev.mainstay.statemachine;
+
+/// Something that a node of an older build would refuse or misread, with the format that introduces
+/// it. A feature may be used once the group's format has reached that number: see
+/// `ReplicatedStore.allows`. The number of a released feature never changes.
+public enum Feature {
+    /// SQL's keys, transactions in parts, and everything else that the first release with SQL does.
+    SQL(2, "SQL"),
+
+    /// The value `route` of `ha.on_demote`, where it is stored for a role, database or function.
+    ROUTE_ON_DEMOTE(3, "ha.on_demote = route"),
+    /// The setting `ha.leader_priority`.
+    LEADER_PRIORITY(3, "ha.leader_priority"),
+
+    /// Index keys of jsonb, ranges, network addresses and bit strings, and version 1 of keys.
+    MORE_KEY_TYPES(3, "an index on this type"),
+
+    /// Every commit names the term of its locks, and a new leader lets their owners reclaim them.
+    LOCK_TERMS(3, "reclaiming locks"),
+
+    /// A domain lists the objects that its default and checks name.
+    DOMAIN_REFERENCES(3, "a dependency of a domain"),
+
+    /// Sorted runs of a private range travel as `Ingest` commands.
+    INGEST(3, "ingesting sorted rows"),
+    /// An enum label between two whose sort orders have no `float` between them.
+    ENUM_FRACTIONS(3, "another enum label in this place"),
+    /// A transaction of any size, whose writes are replicated ahead of its commit as intents.
+    LARGE_TRANSACTIONS(3, "a transaction of this size"),
+
+    /// Writers maintain an incomplete index, and the leader can wait for a table's lock holders.
+    CONCURRENT_INDEXES(3, "a concurrent index build"),
+
+    /// Statistics name the storage that they describe, and record automatic runs of ANALYZE.
+    AUTO_ANALYZE(3, "automatic ANALYZE"),
+
+    /// A value that is stored as chunks outside its row.
+    LARGE_VALUES(3, "a value of this size"),
+
+    /// Stored descriptors of databases, and the keys and locks of any database but the first.
+    DATABASES(3, "more than one database"),
+
+    /// The settings of the archive, which every member must obey by keeping its log.
+    ARCHIVE(3, "archiving"),
+    /// Nodes that pull committed entries from any node, their registration, and the fence of a
+    /// site.
+    PULLED_ENTRIES(3, "a cascading replica or a standby cluster"),
+
+    /// The policies of a table, and the switches of its row level security.
+    ROW_SECURITY(3, "row level security"),
+
+    /// Publications, replica identities, slots for `pgoutput`, and subscriptions.
+    LOGICAL_REPLICATION(3, "logical replication"),
+
+    /// Columns and index keys of the text search types; text search configurations and
+    /// dictionaries.
+    TEXT_SEARCH(3, "text search"),
+    /// Partitioned tables, partitions and inheritance children, and the marker of a row that has
+    /// moved to another partition.
+    PARTITIONS(3, "partitioning or inheritance"),
+    /// The rows of dropped, truncated and rewritten tables are kept as long as other history.
+    RETAINED_RANGES(3, "keeping the rows of dropped tables"),
+
+    /// Indexes of other methods than btree, and exclusion constraints.
+    INDEX_METHODS(3, "this index method or an exclusion constraint"),
+
+    /// The extensions that bring more than functions, such as `citext`.
+    EXTENSION_OBJECTS(3, "this extension"),
+
+    /// Aggregates, operators and casts that a user defines.
+    USER_OPERATORS(3, "a user-defined aggregate, operator or cast"),
+
+    /// A body in BEGIN ATOMIC with statements other than SELECT.
+    WRITING_BODIES(3, "a statement that writes in BEGIN ATOMIC"),
+
+    /// Collations other than "default", "C" and "POSIX", and index keys that sort by them.
+    COLLATIONS(3, "this collation"),
+
+    /// The keys of large objects.
+    LARGE_OBJECTS(3, "a large object"),
+
+    /// Values of `ctid`, which tables may store, and rows that carry their `xmin`.
+    SYSTEM_COLUMNS(3, "this system column"),
+
+    /// Disabled foreign keys, CLUSTER ON, and new columns of a row type that tables store.
+    TABLE_FLAGS(3, "this form of ALTER"),
+
+    /// Range and multirange types that a user defines, and their constructors.
+    RANGE_TYPES(3, "a user-defined range type"),
+
+    /// An index with an expression or a predicate records the entries that it made for each row.
+    ENTRY_RECORDS(4, "an index that records its entries"),
+
+    /// The extension `amcheck`, and the grants on its functions.
+    AMCHECK(4, "this extension"),
+
+    /// A node tells the leader the `deadlock_timeout` of its lock owners.
+    DEADLOCK_TIMEOUTS(4, "deadlock_timeout on a follower"),
+
+    /// A node asks the leader to lock a row under whichever primary key it has by then.
+    FOLLOWING_LOCKS(4, "a lock request that follows its row"),
+
+    /// An enum value keeps its former labels, by which older builds have stored it.
+    FORMER_LABELS(4, "RENAME VALUE of an enum whose domain is stored in an array or a row"),
+    ;
+
+    /// The newest format that this build reads. A new feature takes this number until a build with
+    /// it is released; the first feature after a release raises it.
+    public static final int NEWEST_FORMAT = 4;
+
+    private final int format;
+    private final String description;
+
+    /// @param description the subject of the error "… cannot be used until the upgrade is finished"
+    Feature(int format, String description) {
+        this.format = format;
+        this.description = description;
+    }
+
+    public int format() {
+        return format;
+    }
+
+    public String description() {
+        return description;
+    }
+}
