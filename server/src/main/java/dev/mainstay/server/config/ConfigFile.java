@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a configuration file and the files that it includes. Each of them passes through
@@ -22,17 +23,19 @@ import org.jspecify.annotations.Nullable;
 /// @param path the file whose `include` lines this object follows
 /// @param depth the number of includes that led to the file
 /// @param standard the library's includer, for URLs
-record ConfigFile(Path path, int depth, @Nullable ConfigIncluder standard)
+record ConfigFile(
+        Path path, int depth, Consumer<String> warnings, @Nullable ConfigIncluder standard)
         implements ConfigIncluder, ConfigIncluderFile {
 
     private static final int DEPTH_MAX = 50;
+    private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
     /// @throws ConfigException if a file is unreadable or malformed
-    static Config parse(Path file) {
-        return parse(file, 0);
+    static Config parse(Path file, Consumer<String> warnings) {
+        return parse(file, 0, warnings);
     }
 
-    private static Config parse(Path file, int depth) {
+    private static Config parse(Path file, int depth, Consumer<String> warnings) {
         if (depth > DEPTH_MAX) {
             throw new ConfigException.Generic(file + " includes itself");
         }
@@ -46,7 +49,7 @@ record ConfigFile(Path path, int depth, @Nullable ConfigIncluder standard)
                     ConfigSyntax.toHocon(TextFile.read(file)),
                     ConfigParseOptions.defaults()
                             .setOriginDescription(file.toString())
-                            .setIncluder(new ConfigFile(file, depth, null)));
+                            .setIncluder(new ConfigFile(file, depth, warnings, null)));
         } catch (IOException e) {
             throw new ConfigException.Generic("cannot read %s: %s".formatted(file, e), e);
         }
@@ -58,30 +61,42 @@ record ConfigFile(Path path, int depth, @Nullable ConfigIncluder standard)
 
     @Override
     public ConfigIncluder withFallback(ConfigIncluder fallback) {
-        return new ConfigFile(path, depth, fallback);
+        return new ConfigFile(path, depth, warnings, fallback);
     }
 
     @Override
     public ConfigObject include(ConfigIncludeContext context, String name) {
+        if (name.startsWith(WrittenValue.MARK)) {
+            return merge(context, path.resolveSibling(name.substring(1)).toFile(), List.of(""));
+        }
         return name.matches("(file|https?|jar):.*")
                 ? Objects.requireNonNull(standard).include(context, name)
                 : includeFile(context, path.resolveSibling(name).toFile());
     }
 
-    /// Reads the named file. As in HOCON, the name may leave out the extension.
+    /// Follows HOCON's `include`, which adds its extensions to a name that has none of them.
     @Override
     public ConfigObject includeFile(ConfigIncludeContext context, File name) {
-        Config found = null;
-        var extensions = name.isFile() ? List.of("") : List.of(".conf", ".json", ".properties");
-        for (var extension : extensions) {
-            var file = Path.of(name + extension);
-            if (Files.isRegularFile(file) && Files.isReadable(file)) {
-                var included = parse(file, depth + 1);
-                found = found == null ? included : found.withFallback(included);
-            }
+        if (EXTENSIONS.stream().anyMatch(name.getName()::endsWith)) {
+            return merge(context, name, List.of(""));
         }
-        // The library knows whether the file was required.
-        return (found == null ? ConfigFactory.parseFile(name, context.parseOptions()) : found)
+        if (name.isFile() && context.parseOptions().getAllowMissing()) {
+            warnings.accept(
+                    "%s: HOCON skips %s, whose name does not end in .conf. To read it, write include '%2$s'"
+                            .formatted(path, name));
+        }
+        return merge(context, name, EXTENSIONS);
+    }
+
+    /// Reads the files that have the name and one of the extensions. An earlier file wins.
+    private ConfigObject merge(ConfigIncludeContext context, File name, List<String> extensions) {
+        return extensions.stream()
+                .map(extension -> Path.of(name + extension))
+                .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
+                .map(file -> parse(file, depth + 1, warnings))
+                .reduce(Config::withFallback)
+                // The library knows whether the file was required.
+                .orElseGet(() -> ConfigFactory.parseFileAnySyntax(name, context.parseOptions()))
                 .root();
     }
 }

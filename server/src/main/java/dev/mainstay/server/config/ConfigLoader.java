@@ -80,7 +80,7 @@ public final class ConfigLoader {
     private static ConfigLoader read(Path file, Consumer<String> warnings) throws BadConfig {
         var folder = file.toAbsolutePath().normalize().resolveSibling("");
         try {
-            return read(ConfigFile.parse(file), folder, warnings);
+            return read(ConfigFile.parse(file, warnings), folder, warnings);
         } catch (ConfigException.IO e) {
             var why = cause(e);
             var named = why.startsWith(file.toString()) ? why : file + ": " + why;

@@ -104,7 +104,10 @@ final class ConfigSyntax {
     private boolean name() {
         var include = matcher(INCLUDE, at);
         if (include.lookingAt()) {
-            var file = ConfigUtil.quoteString(WrittenValue.unescape(include.group(2)));
+            // The mark tells ConfigFile that the name is complete.
+            var file =
+                    ConfigUtil.quoteString(
+                            WrittenValue.MARK + WrittenValue.unescape(include.group(2)));
             hocon.append("include ")
                     .append(include.group(1) == null ? "required(" + file + ")" : file);
             at = include.end();

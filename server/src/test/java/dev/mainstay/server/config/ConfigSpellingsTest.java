@@ -161,6 +161,15 @@ class ConfigSpellingsTest {
     }
 
     @Test
+    void aFileThatHoconSkipped_staysSkipped_withAWarning() throws Exception {
+        Files.writeString(folder.resolve("more.cfg"), "node.directory = /srv/data");
+
+        assertThat(load("include \"more.cfg\"").directory()).isEqualTo(folder.resolve("data"));
+        assertThat(warnings).singleElement().asString().contains("write include '");
+        assertDirectory("include_if_exists 'more.cfg'", "/srv/data");
+    }
+
+    @Test
     void argumentsAndVariables_takeTheSameSpellings() throws BadConfig {
         var given = Map.of("disk.reserve", "'1kB'", "security.hba_file", "'/a//b'");
         var environment =
