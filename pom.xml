@@ -41,6 +41,7 @@
       <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>

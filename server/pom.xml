@@ -9,6 +9,7 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>consensus</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>sql</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>

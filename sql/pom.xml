@@ -7,6 +7,7 @@
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId></dependency>
+    <dependency><groupId>dev.mainstay</groupId><artifactId>statemachine</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>

@@ -12,7 +12,6 @@
 /// - Reads by key: [PointCache], [LastKeys].
 /// - Many keys in order: [AscendingLookup].
 /// - Read-ahead: [DiskWaits], [ParallelReads].
-/// - In memory, for tests: [MemoryByteStore], [MemoryState], [MemoryImage], [SortedBytes].
 @NullMarked
 package dev.mainstay.statemachine.storage;
 
