@@ -73,7 +73,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${project.basedir}/target/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>
