@@ -14,7 +14,7 @@ public record Deadline(long nanoTime) {
     private static final long FARTHEST_NANOS = Long.MAX_VALUE / 2;
 
     public static Deadline in(Duration timeout) {
-        long nanos = Math.min(TimeUnit.NANOSECONDS.convert(timeout), FARTHEST_NANOS);
+        long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(timeout), FARTHEST_NANOS));
         return new Deadline(System.nanoTime() + nanos);
     }
 

@@ -19,6 +19,7 @@ class DeadlineTest {
         var now = Deadline.now();
         assertThat(FAR.hasPassed()).isFalse();
         assertThat(now.hasPassed()).isTrue();
+        assertThat(Deadline.in(Duration.ofSeconds(Long.MIN_VALUE)).hasPassed()).isTrue();
         assertThat(FAR.earlier(now)).isEqualTo(now.earlier(FAR)).isEqualTo(now);
         assertThat(FAR.later(now)).isEqualTo(now.later(FAR)).isEqualTo(FAR);
     }

@@ -28,6 +28,7 @@ import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -49,7 +50,7 @@ final class SqlUpkeep implements AutoCloseable {
     /// writers get the log.
     private static final int PAUSE_FACTOR = 3;
 
-    private static final long CLEANUP_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+    private static final Duration CLEANUP_MAX = Duration.ofSeconds(2);
 
     private final Gateway gateway;
     private final FormatGate formats;
@@ -217,14 +218,13 @@ final class SqlUpkeep implements AutoCloseable {
             long room = Math.max(0, TempFile.spareBytes());
             retained.release(limits.floor(), Math.min(limits.bytes(), room));
         }
-        long begun = System.nanoTime();
-        long piece = begun;
+        var end = Deadline.in(CLEANUP_MAX);
+        long piece = System.nanoTime();
         while (transactions.deleteGarbage()) {
-            long now = System.nanoTime();
-            if (now - begun > CLEANUP_NANOS_MAX) {
+            if (end.hasPassed()) {
                 return;
             }
-            LockSupport.parkNanos(PAUSE_FACTOR * (now - piece));
+            LockSupport.parkNanos(PAUSE_FACTOR * (System.nanoTime() - piece));
             piece = System.nanoTime();
         }
     }

@@ -7,10 +7,12 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.ChangeHistory.Request;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// LSN that was reached. Not thread-safe.
 final class ChangeReader implements Iterator<@Nullable Object> {
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private final TableChanges tables;
     private final Env env;
     private final CatalogView present;
     private final Request request;
-    private final long deadline;
+    private final Deadline deadline;
     private final TableFilter wanted;
     private final ArrayDeque<Object> ready = new ArrayDeque<>();
 
@@ -44,7 +46,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         if (present.pastRevision() != 0) {
             throw SqlException.unsupported("ha.changes() while ha.as_of is set");
         }
-        deadline = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(request.waitMicros());
+        deadline = Deadline.in(Duration.of(request.waitMicros(), ChronoUnit.MICROS));
         var after = request.after();
         if (after == null) {
             var transaction = env.session().current().transaction();
@@ -83,7 +85,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         while (ready.isEmpty() && !isOver) {
             env.checkCancelled();
             boolean isAtEnd = read();
-            boolean isInTime = deadline - System.nanoTime() > 0;
+            boolean isInTime = !deadline.hasPassed();
             if (isAtEnd && given == 0 && isInTime) {
                 await();
             } else if (isAtEnd || isEnough(isInTime)) {
@@ -142,11 +144,8 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         var feed = tables.transactions.store().feed();
         feed.subscribe(listener);
         try {
-            long left = deadline - System.nanoTime();
-            while (left > 0 && tables.transactions.store().lsn() <= history.lsn()) {
-                LockSupport.parkNanos(Math.min(left, POLL_NANOS));
+            while (tables.transactions.store().lsn() <= history.lsn() && deadline.park(POLL)) {
                 env.checkCancelled();
-                left = deadline - System.nanoTime();
             }
         } finally {
             feed.unsubscribe(listener);

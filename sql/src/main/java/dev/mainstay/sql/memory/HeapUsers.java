@@ -1,5 +1,7 @@
 package dev.mainstay.sql.memory;
 
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class HeapUsers {
 
     /// How long victims have to free their memory before more victims are chosen.
-    private static final long EVICTION_NANOS = 3_000_000_000L;
+    private static final Duration EVICTION_TIMEOUT = Duration.ofSeconds(3);
 
     /// The node itself is assumed to need 1/n of the heap.
     private static final int OWN_PART = 8;
@@ -26,7 +28,7 @@ final class HeapUsers {
     private final Set<HeapUser> users = ConcurrentHashMap.newKeySet();
     private final long max;
     private final List<HeapUser> victims = new ArrayList<>();
-    private long evictedNanos;
+    private Deadline evictionDeadline = Deadline.now();
 
     /// @param allocated the bytes that its running statement has allocated
     private record Holding(HeapUser user, long bytes, long allocated) {}
@@ -64,7 +66,7 @@ final class HeapUsers {
 
     /// Whether a victim still has time to free its memory and has not done so.
     boolean isEvicting() {
-        boolean isLate = System.nanoTime() - evictedNanos > EVICTION_NANOS;
+        boolean isLate = evictionDeadline.hasPassed();
         victims.removeIf(user ->
                 isLate || !users.contains(user) || !(user.isStopped() || user.isTerminated()));
         return !victims.isEmpty();
@@ -96,7 +98,7 @@ final class HeapUsers {
             user.wasRefused = true;
             victims.add(user);
         }
-        evictedNanos = System.nanoTime();
+        evictionDeadline = Deadline.in(EVICTION_TIMEOUT);
         return freed > 0;
     }
 

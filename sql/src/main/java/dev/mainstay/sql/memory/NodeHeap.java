@@ -4,7 +4,9 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.storage.RowCache;
+import dev.mainstay.support.Deadline;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
@@ -68,7 +70,7 @@ public final class NodeHeap {
     private final Map<Thread, Reservation> reservations = new ConcurrentHashMap<>();
 
     /// Guarded by `this`, like `deadEnds`.
-    private long nextCollection = System.nanoTime();
+    private Deadline nextCollection = Deadline.now();
 
     /// How often the heap was full and no session held enough to be evicted.
     private int deadEnds;
@@ -227,7 +229,7 @@ public final class NodeHeap {
             if ((isFull && deadEnds != seen) || (caller != null && caller.isStopped())) {
                 return false;
             }
-            if (isFull && !users.isEvicting() && System.nanoTime() - nextCollection >= 0) {
+            if (isFull && !users.isEvicting() && nextCollection.hasPassed()) {
                 collect(bytes);
                 // Only now is it known that the heap is filled by live objects.
                 if (!isFree(bytes + max / GAIN) && (caller == null || !evict(bytes))) {
@@ -260,15 +262,16 @@ public final class NodeHeap {
             deadEnds++;
             return false;
         }
-        nextCollection = System.nanoTime();
+        nextCollection = Deadline.now();
         return true;
     }
 
     private void collect(long bytes) {
         long begin = System.nanoTime();
         collector.accept(max - max / RESERVE - max / GAIN - bytes);
-        long end = System.nanoTime();
-        nextCollection = end + Math.clamp(PAUSE_MAX_NANOS, end - begin, PAUSE * (end - begin));
+        long took = System.nanoTime() - begin;
+        long pause = Math.clamp(PAUSE_MAX_NANOS, took, PAUSE * took);
+        nextCollection = Deadline.in(Duration.ofNanos(pause));
 
         noteShortage();
     }

@@ -6,7 +6,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import dev.mainstay.sql.txn.store.SyncStandbyRule;
-import java.util.concurrent.TimeUnit;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Applies `synchronous_commit` and `synchronous_standby_names`: makes a commit wait for standbys
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// that wait, and cancelling the wait does not undo it.
 public final class CommitWait {
 
-    private static final long POLL_NANOS = 50_000_000;
+    private static final Duration POLL = Duration.ofMillis(50);
 
     /// PostgreSQL's `wait_event` for this wait.
     public static final String EVENT = "SyncRep";
@@ -79,13 +80,13 @@ public final class CommitWait {
     void await(SyncStandbyRule first) {
         long timeout = context.settings.number("ha.sync_wait_timeout");
         long begin = System.nanoTime();
-        long end = begin + TimeUnit.MILLISECONDS.toNanos(timeout);
+        var end = Deadline.in(Duration.ofMillis(timeout));
         context.cancellation.begin();
         isWaiting = true;
         try {
             @Nullable SyncStandbyRule wanted = first;
             while (wanted != null && !isDone(wanted)) {
-                if (timeout != 0 && System.nanoTime() - end >= 0) {
+                if (timeout != 0 && end.hasPassed()) {
                     warn("canceling wait for synchronous replication due to ha.sync_wait_timeout");
                     return;
                 }
@@ -102,13 +103,10 @@ public final class CommitWait {
 
     /// Waits for one polling interval, and returns whether the standbys have the commit.
     private boolean isDone(SyncStandbyRule copies) {
-        long end = System.nanoTime() + POLL_NANOS;
+        var end = Deadline.in(POLL);
         context.cancellation.checkReason();
         context.node.currentCatalog();
-        return context.node
-                .transactions()
-                .store()
-                .awaitStandbys(copies, () -> System.nanoTime() - end < 0);
+        return context.node.transactions().store().awaitStandbys(copies, () -> !end.hasPassed());
     }
 
     private void warn(String message) {

@@ -7,11 +7,12 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.BackendSignals;
+import dev.mainstay.support.Backoff;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +26,10 @@ public final class SessionSignals implements BackendSignals {
     private static final String ACTIVITY = "pg_stat_activity";
 
     /// PostgreSQL waits as long for the sessions of a database to end.
-    private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration UNUSED_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
     private final SessionContext context;
 
@@ -52,10 +53,11 @@ public final class SessionSignals implements BackendSignals {
 
     @Override
     public int awaitUnused(int database, boolean terminates) {
-        long deadline = System.nanoTime() + UNUSED_NANOS_MAX;
-        for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
+        var deadline = Deadline.in(UNUSED_TIMEOUT);
+        var backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+        while (true) {
             var others = connectedTo(database);
-            if (others.isEmpty() || System.nanoTime() - deadline > 0) {
+            if (others.isEmpty() || deadline.hasPassed()) {
                 return others.size();
             }
             if (terminates) {
@@ -63,7 +65,7 @@ public final class SessionSignals implements BackendSignals {
                 others.forEach(
                         other -> ask(other.member, Signal.TERMINATE + " " + other.processId));
             }
-            LockSupport.parkNanos(pause);
+            var _ = deadline.park(backoff.next());
             Interrupts.check();
         }
     }

@@ -13,7 +13,9 @@ import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,7 +41,7 @@ public final class SessionSlots implements ReplicationSlots {
     public static final String REQUEST = "active slots";
 
     /// How long to wait for a slot that is in use. Its last client may have left a moment ago.
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -203,14 +205,14 @@ public final class SessionSlots implements ReplicationSlots {
     }
 
     private boolean tryLock(String name, boolean waits) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        var deadline = Deadline.in(PATIENCE);
         while (true) {
             var lock = SlotLock.tryTake(transactions(), context.processId, name);
             if (lock != null) {
                 locks.put(name, lock);
                 return true;
             }
-            if (!waits && System.nanoTime() - deadline > 0) {
+            if (!waits && deadline.hasPassed()) {
                 return false;
             }
             LockSupport.parkNanos(RETRY_NANOS);

@@ -7,6 +7,8 @@ import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class RetainedRanges {
 
     private final TransactionManager transactions;
     private long bytes;
-    private long dueNanos = System.nanoTime();
+    private Deadline due = Deadline.now();
 
     public RetainedRanges(TransactionManager transactions) {
         this.transactions = transactions;
@@ -57,7 +59,7 @@ public final class RetainedRanges {
 
     /// Returns whether periodic work should call [#release] again.
     public boolean isDue() {
-        return System.nanoTime() - dueNanos >= 0;
+        return due.hasPassed();
     }
 
     /// Releases a batch of the ranges that were dropped at or before revision `floor`. Also
@@ -72,8 +74,8 @@ public final class RetainedRanges {
                 bytes -= range.bytes;
             }
         }
-        long now = System.nanoTime();
-        dueNanos = released.size() == BATCH ? now : now + PAUSE_FACTOR * (now - begun);
+        long pause = released.size() == BATCH ? 0 : PAUSE_FACTOR * (System.nanoTime() - begun);
+        due = Deadline.in(Duration.ofNanos(pause));
         if (!released.isEmpty()) {
             commit(released);
         }

@@ -14,6 +14,8 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +40,7 @@ public record RangeServer(
     public static final long TIMEOUT_MILLIS = 10_000;
 
     /// How long this node waits to reach the revision.
-    private static final int LAG_MILLIS_MAX = 200;
+    private static final Duration LAG_MAX = Duration.ofMillis(200);
 
     /// Returns the answer to a [RangeRequest], or null to decline. Blocks.
     public byte @Nullable [] serve(byte[] request) {
@@ -71,9 +73,10 @@ public record RangeServer(
     }
 
     private ReadView openAtLeast(long revision) {
-        for (int waited = 0; ; waited++) {
+        var deadline = Deadline.in(LAG_MAX);
+        while (true) {
             var view = store.open();
-            if (view.position().revision() >= revision || waited == LAG_MILLIS_MAX) {
+            if (view.position().revision() >= revision || deadline.hasPassed()) {
                 return view;
             }
             view.close();

@@ -10,13 +10,15 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.Timestamps;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.Objects;
 
 /// `pg_sleep`, `pg_sleep_for` and `pg_sleep_until`, which block the session's thread.
 final class SleepFunctions {
 
     private static final double NANOS_PER_SECOND = 1e9;
-    private static final long PAUSE_MILLIS_MAX = 100;
+    private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
     private SleepFunctions() {}
 
@@ -38,11 +40,11 @@ final class SleepFunctions {
     /// Sleeps in short pieces, so that the statement can be cancelled.
     private static Object sleep(CallSite call, double seconds) {
         // A large negative time would wrap around to a large positive one.
-        long end = System.nanoTime() + (long) (Math.max(seconds, 0) * NANOS_PER_SECOND);
-        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+        var end = Deadline.in(Duration.ofNanos((long) (Math.max(seconds, 0) * NANOS_PER_SECOND)));
+        while (!end.hasPassed()) {
             call.env().checkCancelled();
             try {
-                Thread.sleep(Math.min(left / 1_000_000 + 1, PAUSE_MILLIS_MAX));
+                var _ = end.sleep(PAUSE_MAX);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new SqlException(

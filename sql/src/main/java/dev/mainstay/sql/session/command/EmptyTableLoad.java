@@ -16,8 +16,9 @@ import dev.mainstay.sql.session.subscription.SubscriptionClient;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.LoadLocks;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a large COPY load an empty table by the bulk path, where no other session can tell. Serves
@@ -56,7 +57,7 @@ final class EmptyTableLoad {
 
     private boolean excludesWriters;
     private boolean hasWaiter;
-    private long polledNanos = System.nanoTime();
+    private Deadline nextPoll = Deadline.in(Duration.ofMillis(POLL_MILLIS));
 
     EmptyTableLoad(SessionContext context, Relation table, CopySource client) {
         this.context = context;
@@ -151,11 +152,9 @@ final class EmptyTableLoad {
     }
 
     private boolean pollForWaiter() {
-        if (excludesWriters
-                && !hasWaiter
-                && System.nanoTime() - polledNanos >= TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
+        if (excludesWriters && !hasWaiter && nextPoll.hasPassed()) {
             hasWaiter = locks.hasWaiter(table.oid());
-            polledNanos = System.nanoTime();
+            nextPoll = Deadline.in(Duration.ofMillis(POLL_MILLIS));
         }
         return hasWaiter;
     }

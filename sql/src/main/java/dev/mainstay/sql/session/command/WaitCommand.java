@@ -11,11 +11,12 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -118,8 +119,7 @@ final class WaitCommand {
                             "Waiting for primary_flush can only be done on a primary server. Use"
                                     + " standby_flush mode on a standby server.");
         }
-        long begin = System.nanoTime();
-        long patience = TimeUnit.MILLISECONDS.toNanos(options.timeoutMillis);
+        var deadline = Deadline.in(Duration.ofMillis(options.timeoutMillis));
         while (true) {
             boolean isForStandby = !options.mode.isEmpty() && !isForPrimary;
             if (isForStandby && !context.state.isInRecovery()) {
@@ -129,7 +129,7 @@ final class WaitCommand {
             if (Long.compareUnsigned(now, target) >= 0) {
                 return "success";
             }
-            if (options.timeoutMillis > 0 && System.nanoTime() - begin >= patience) {
+            if (options.timeoutMillis > 0 && deadline.hasPassed()) {
                 return timedOut(target, now, options);
             }
             context.cancellation.check();

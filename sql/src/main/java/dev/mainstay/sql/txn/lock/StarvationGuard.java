@@ -1,9 +1,10 @@
 package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Ends the wait of one request for a row that an endless stream of sharers would starve, such as a
 /// DELETE of a parent that keeps getting children. Guarded by the monitor of its [LockTable].
@@ -20,8 +21,8 @@ final class StarvationGuard {
     private List<Owner> earlierHolders;
 
     private int overtakers;
-    private long limitNanos = TimeUnit.SECONDS.toNanos(1);
-    private long deadline;
+    private Duration limit = Duration.ofSeconds(1);
+    private Deadline deadline = Deadline.now();
 
     StarvationGuard(List<Owner> holders) {
         earlierHolders = holders;
@@ -31,21 +32,21 @@ final class StarvationGuard {
     ///
     /// @param holders the owners that block the waiter now
     boolean holdsBack(List<Owner> holders) {
-        if (overtakers > OVERTAKERS_MAX && nanosLeft() <= 0) {
+        if (overtakers > OVERTAKERS_MAX && deadline.hasPassed()) {
             earlierHolders = holders;
             overtakers = 0;
-            limitNanos *= 2;
+            limit = limit.multipliedBy(2);
         }
         if (overtakers <= OVERTAKERS_MAX
                 && Collections.disjoint(earlierHolders, holders)
                 && ++overtakers > OVERTAKERS_MAX) {
-            deadline = System.nanoTime() + limitNanos;
+            deadline = Deadline.in(limit);
         }
         return overtakers > OVERTAKERS_MAX;
     }
 
     /// Returns how much longer requests are held back.
     long nanosLeft() {
-        return deadline - System.nanoTime();
+        return deadline.remainingNanos();
     }
 }

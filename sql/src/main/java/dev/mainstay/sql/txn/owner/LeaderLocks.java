@@ -10,6 +10,7 @@ import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -47,10 +48,10 @@ public final class LeaderLocks {
 
     /// A transaction that neither takes nor releases a lock for this long is assumed to wait for
     /// its client.
-    private static final long STILL_NANOS = 200_000_000;
+    private static final Duration STILL = Duration.ofMillis(200);
 
     /// How long a new leader keeps the history of its locks.
-    private static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final Duration HISTORY = Duration.ofMinutes(2);
 
     private final ReplicatedStore store;
     private final Runnable ownReclaims;
@@ -65,7 +66,7 @@ public final class LeaderLocks {
     private final AtomicInteger committing = new AtomicInteger();
 
     /// The newest term in which this node has led. Volatile: written under `this`.
-    private volatile Term newest = new Term(0, 0, 0, new CountDownLatch(0));
+    private volatile Term newest = new Term(0, 0, Deadline.now(), new CountDownLatch(0));
 
     /// Volatile: written by the thread that hands the leadership over.
     private volatile HandOver handOver = HandOver.NONE;
@@ -74,7 +75,7 @@ public final class LeaderLocks {
     ///
     /// @param previous the term of the previous leader; 0 if unknown
     /// @param grace opens once the members have reclaimed their locks
-    private record Term(long number, long previous, long beganNanos, CountDownLatch grace) {}
+    private record Term(long number, long previous, Deadline historyEnd, CountDownLatch grace) {}
 
     private enum HandOver {
         NONE,
@@ -116,7 +117,7 @@ public final class LeaderLocks {
         table.beginTerm(number);
         renewals.forget();
         var grace = new CountDownLatch(1);
-        newest = new Term(number, store.termBefore(number), System.nanoTime(), grace);
+        newest = new Term(number, store.termBefore(number), Deadline.in(HISTORY), grace);
         Thread.ofVirtual()
                 .name("sql-lock-grace")
                 .start(() -> {
@@ -135,13 +136,13 @@ public final class LeaderLocks {
         long number = store.term();
         if (newest.number < number) {
             begin(number);
-        } else if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
+        } else if (newest.historyEnd.hasPassed()) {
             forgetHistory();
         }
     }
 
     private synchronized void forgetHistory() {
-        if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
+        if (newest.historyEnd.hasPassed()) {
             table.forgetHistory();
         }
     }
@@ -149,7 +150,7 @@ public final class LeaderLocks {
     /// Waits briefly for the grace period to end. Returns false if it has not ended, or another
     /// node leads.
     public boolean awaitServing() {
-        return awaitUntil(System.nanoTime() + STILL_NANOS, this::isServing);
+        return awaitUntil(Deadline.in(STILL), this::isServing);
     }
 
     /// Whether this node leads, and the members have reclaimed their locks.
@@ -164,26 +165,25 @@ public final class LeaderLocks {
     /// too, so that none is in flight when the term changes. The caller runs the returned action
     /// when the change has succeeded or failed.
     public Runnable prepareSwitchover(Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+        var end = Deadline.in(patience);
         awaitUntil(end, this::isServing);
         handOver = HandOver.DRAINING;
         for (long held = table.rowLocks(); held > 0; held = table.rowLocks()) {
             long before = held;
-            long still = System.nanoTime() + STILL_NANOS;
-            if (!awaitUntil(still - end < 0 ? still : end, () -> table.rowLocks() != before)) {
+            if (!awaitUntil(Deadline.in(STILL).earlier(end), () -> table.rowLocks() != before)) {
                 break;
             }
         }
         if (store.allows(Feature.LOCK_TERMS)) {
             handOver = HandOver.SEALED;
-            awaitUntil(System.nanoTime() + STILL_NANOS, () -> committing.get() == 0);
+            awaitUntil(Deadline.in(STILL), () -> committing.get() == 0);
         }
         return () -> handOver = HandOver.NONE;
     }
 
     /// Waits for a condition. Returns false at the deadline, or if another node leads.
-    private boolean awaitUntil(long endNanos, BooleanSupplier condition) {
-        while (store.term() != 0 && System.nanoTime() - endNanos < 0) {
+    private boolean awaitUntil(Deadline end, BooleanSupplier condition) {
+        while (store.term() != 0 && !end.hasPassed()) {
             if (condition.getAsBoolean()) {
                 return true;
             }
@@ -199,7 +199,7 @@ public final class LeaderLocks {
 
     /// Creates an owner of node-local locks, which do not depend on who leads.
     public LockOwner openOnNode(int session) {
-        var always = new Term(LockTable.EVERY_TERM, 0, 0, new CountDownLatch(0));
+        var always = new Term(LockTable.EVERY_TERM, 0, Deadline.now(), new CountDownLatch(0));
         return new Owner(always, session, false);
     }
 

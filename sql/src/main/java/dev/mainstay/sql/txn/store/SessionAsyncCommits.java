@@ -3,6 +3,8 @@ package dev.mainstay.sql.txn.store;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class SessionAsyncCommits {
 
     private static final long POLL_MILLIS = 20;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final ReentrantLock monitor = new ReentrantLock();
     private final Condition news = monitor.newCondition();
@@ -91,12 +93,12 @@ public final class SessionAsyncCommits {
         if (open.get() == 0) {
             return;
         }
-        long end = System.nanoTime() + PATIENCE_NANOS;
+        var end = Deadline.in(PATIENCE);
         monitor.lock();
         try {
             while (open.get() > 0) {
                 check.run();
-                if (System.nanoTime() - end >= 0) {
+                if (end.hasPassed()) {
                     throw new SqlException(
                                     SqlState.CANNOT_CONNECT_NOW,
                                     "the database system has no leader that can be reached")
