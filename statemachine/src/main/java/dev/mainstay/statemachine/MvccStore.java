@@ -7,70 +7,40 @@ import dev.mainstay.statemachine.command.CommandResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
-import dev.mainstay.statemachine.mvcc.DefinitionCache;
 import dev.mainstay.statemachine.mvcc.Garbage;
 import dev.mainstay.statemachine.mvcc.IntentRows;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.statemachine.mvcc.SharedSnapshot;
-import dev.mainstay.statemachine.mvcc.SnapshotView;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
-import dev.mainstay.statemachine.mvcc.StateReader;
-import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
-import dev.mainstay.statemachine.storage.ByteReader.Peeked;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The [Store] on top of a [ByteStore]. Every state change is one atomic batch that includes the
-/// new [StateMetadata], so a state recovered after a crash records its own log position.
+/// The [Store] on top of a [ByteStore]: turns log entries and garbage collection into batches, and
+/// knows which of them are durable. Every state change is one atomic batch that includes the new
+/// [StateMetadata], so a state recovered after a crash records its own log position. Reads go
+/// through [NewestState].
 public final class MvccStore implements Store {
 
     private final ByteStore bytes;
     private final ChangeFeed feed;
     private final StoreSettings settings;
     private final LeaseListener leases;
-    private final StateReader newest;
+    private final NewestState state;
     private final Transition transition;
     private final ByteBatch batch;
-
-    /// Written by the apply thread. Readers pair it with their data through [#writeSequence].
-    private volatile StateMetadata metadata;
-
-    /// Written by the apply thread, and paired with data like [#metadata].
-    private volatile DefinitionCache definitions = new DefinitionCache();
-
-    /// A seqlock: odd while a batch is being written. A reader that sees the same even number
-    /// before and after its read has read one state, which [#metadata] describes. Only the apply
-    /// thread writes it.
-    private volatile long writeSequence;
-
-    /// The snapshot opened since the last batch, if any, which later readers share.
-    private final AtomicReference<@Nullable CachedSnapshot> cachedSnapshot =
-            new AtomicReference<>();
-
-    /// Whether `current` may lack writes of committed transactions, so that SQL keys must be read
-    /// through a view. The apply thread sets it before it writes such a state. So whatever a reader
-    /// finds in `current` after seeing false was the newest record at some time during its read.
-    private volatile boolean hasUnfolded;
-
-    /// Set by [#close], and read by the threads that open snapshots.
-    private volatile boolean isClosed;
 
     /// Written under the monitor of this object, read by any thread.
     private volatile Position durable;
@@ -84,22 +54,17 @@ public final class MvccStore implements Store {
     /// The keys that the last entry changed, which pace garbage collection. Apply thread only.
     private int changedKeys;
 
-    /// A snapshot that was taken while [#writeSequence] was `sequence`.
-    private record CachedSnapshot(long sequence, SharedSnapshot state) {}
-
     private MvccStore(
             ByteStore bytes, ChangeFeed feed, StoreSettings settings, LeaseListener leases) {
         this.leases = leases;
         this.bytes = bytes;
         this.feed = feed;
         this.settings = settings;
-        newest = new StateReader(bytes);
+        state = new NewestState(bytes);
         transition = new Transition(bytes);
         batch = bytes.newBatch();
-        metadata = newest.metadata();
-        durable = metadata.position();
+        durable = position();
         lastMove = durable.revision();
-        hasUnfolded = !metadata.large().committed().isEmpty();
     }
 
     /// Opens the state stored in `bytes` and takes ownership of `bytes`. The `feed` continues from
@@ -113,9 +78,9 @@ public final class MvccStore implements Store {
     public static MvccStore open(
             ByteStore bytes, ChangeFeed feed, StoreSettings settings, LeaseListener leases) {
         var store = new MvccStore(bytes, feed, settings, leases);
-        var metadata = store.metadata;
+        var metadata = store.state.metadata();
         feed.attach(
-                new StoreChangeSource(store::openSnapshotView),
+                new StoreChangeSource(store.state::openView),
                 metadata.position().revision(),
                 metadata.floors().kv());
         return store;
@@ -128,7 +93,7 @@ public final class MvccStore implements Store {
             long leaderMicros,
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited) {
-        var before = metadata;
+        var before = state.metadata();
         if (index <= before.position().index()) {
             return List.of();
         }
@@ -141,7 +106,7 @@ public final class MvccStore implements Store {
             if (applied.mayMoveRows()) {
                 lastMove = applied.metadata().position().revision();
             }
-            write(applied.metadata(), applied.changesDefinitions());
+            state.write(batch, applied.metadata(), applied.changesDefinitions());
             isWritten = true;
         } finally {
             batch.clear();
@@ -162,16 +127,16 @@ public final class MvccStore implements Store {
 
     @Override
     public void advance(long index, long term) {
-        var now = metadata.position();
+        var now = position();
         if (index > now.index()) {
             var position = new Position(index, term, now.revision(), now.lsn(), now.micros());
-            writeMetadata(metadata.withPosition(position));
+            writeMetadata(state.metadata().withPosition(position));
         }
     }
 
     @Override
     public Position position() {
-        return metadata.position();
+        return state.metadata().position();
     }
 
     @Override
@@ -186,38 +151,19 @@ public final class MvccStore implements Store {
 
     @Override
     public Position flush() {
-        var position = metadata.position();
+        var position = position();
         bytes.flush();
         return markDurable(position);
     }
 
     @Override
     public ReadView openReadView() {
-        return openSnapshotView();
+        return state.openView();
     }
 
     @Override
     public byte @Nullable [] record(byte[] key) {
-        if (hasUnfolded) {
-            try (var view = openSnapshotView()) {
-                return view.record(key);
-            }
-        }
-        if (!Keyspace.isDefinition(key)) {
-            return bytes.get(ColumnFamily.CURRENT, key);
-        }
-        long before = writeSequence;
-        var cache = definitions;
-        var known = cache.find(key);
-        boolean isSame = (before & 1) == 0;
-        if (known != null && isSame && writeSequence == before) {
-            return known.length == 0 ? null : known;
-        }
-        var read = bytes.get(ColumnFamily.CURRENT, key);
-        if (isSame && !hasUnfolded && writeSequence == before) {
-            cache.put(Key.copyOf(key), read);
-        }
-        return read;
+        return state.record(key);
     }
 
     @Override
@@ -227,25 +173,13 @@ public final class MvccStore implements Store {
 
     @Override
     public boolean hasExistedSince(byte[] key, long revision) {
-        var stored = Key.wrap(key);
-        if (hasUnfolded) {
-            try (var view = openSnapshotView()) {
-                if (view.reader().hasExistedSince(stored, revision)) {
-                    return true;
-                }
-            }
-        } else if (newest.hasExistedSince(stored, revision)) {
-            return true;
-        }
-        // Read the floors last: a floor rises before anything below it is deleted.
-        var floors = metadata.floors();
-        return revision < (Keyspace.isKv(stored) ? floors.kv() : floors.history());
+        return state.hasExistedSince(key, revision);
     }
 
     @Override
     public long sizeOf(byte[] from, byte[] to) {
         long size = bytes.sizeOf(ColumnFamily.CURRENT, from, to);
-        for (var set : metadata.large().committed()) {
+        for (var set : state.metadata().large().committed()) {
             size =
                     Math.max(
                             size,
@@ -273,68 +207,33 @@ public final class MvccStore implements Store {
     @Override
     public @Nullable Verdict verdict(TxnId id) {
         try (var rows = bytes.openSnapshot()) {
-            return Outcomes.stored(rows, id, metadata.floors().outcome());
+            return Outcomes.stored(rows, id, state.metadata().floors().outcome());
         }
     }
 
-    /// Tries twice without a snapshot. An attempt fails only if a batch is written during it.
     @Override
     public PointRead get(Key key) {
-        for (int tries = 0; tries < 2; tries++) {
-            long before = writeSequence;
-            var version = newest.get(key);
-            var revision = metadata.position().revision();
-            if ((before & 1) == 0 && !mayBeUnfolded(key) && writeSequence == before) {
-                return new PointRead(revision, version);
-            }
-        }
-        try (var view = openSnapshotView()) {
-            return new PointRead(view.position().revision(), view.get(key));
-        }
+        return state.get(key);
     }
 
     @Override
     public @Nullable PointRead getFromMemory(Key key) {
-        for (int tries = 0; tries < 2; tries++) {
-            long before = writeSequence;
-            var row = bytes.peek(ColumnFamily.CURRENT, key.bytes());
-            var revision = metadata.position().revision();
-            if (row == null) {
-                return null;
-            }
-            if ((before & 1) == 0 && !mayBeUnfolded(key) && writeSequence == before) {
-                return new PointRead(revision, version(key, row));
-            }
-        }
-        try (var view = openSnapshotView()) {
-            var row = view.reader().rows().peek(ColumnFamily.CURRENT, key.bytes());
-            return row == null
-                    ? null
-                    : new PointRead(view.position().revision(), version(key, row));
-        }
+        return state.getFromMemory(key);
     }
 
     @Override
     public @Nullable List<Key> leaseKeysFromMemory(long lease, long bytesMax) {
-        return newest.leaseKeysInMemory(lease, bytesMax);
-    }
-
-    private boolean mayBeUnfolded(Key key) {
-        return hasUnfolded && Keyspace.isSql(key.bytes());
-    }
-
-    private static @Nullable Version version(Key key, Peeked row) {
-        return row.value() == null ? null : VersionRecords.version(key.bytes(), row.value());
+        return state.leaseKeysFromMemory(lease, bytesMax);
     }
 
     @Override
     public Digest digest() {
-        return Digests.fromSums(metadata);
+        return Digests.fromSums(state.metadata());
     }
 
     @Override
     public Digest recomputeDigest() {
-        try (var view = openSnapshotView()) {
+        try (var view = state.openView()) {
             return Digests.recompute(view);
         }
     }
@@ -348,21 +247,22 @@ public final class MvccStore implements Store {
     /// ahead of the returned position.
     @Override
     public Position writeCheckpoint(Path directory) {
-        var position = metadata.position();
+        var position = position();
         bytes.checkpoint(directory);
         return markDurable(position);
     }
 
     @Override
     public boolean collectGarbage() {
-        var garbage = new Garbage(bytes, metadata, settings.garbagePieceRows() + changedKeys);
+        var garbage =
+                new Garbage(bytes, state.metadata(), settings.garbagePieceRows() + changedKeys);
         if (!garbage.isDue()) {
             return false;
         }
         try {
             var after = garbage.collect(batch);
             transition.forgetParts(after.floors().outcome(), batch);
-            write(after, false);
+            state.write(batch, after, false);
         } finally {
             batch.clear();
         }
@@ -371,12 +271,12 @@ public final class MvccStore implements Store {
 
     @Override
     public boolean isGarbageLeft() {
-        return new Garbage(bytes, metadata, settings.garbagePieceRows()).isDue();
+        return new Garbage(bytes, state.metadata(), settings.garbagePieceRows()).isDue();
     }
 
     @Override
     public long revisionAt(long micros) {
-        try (var view = openSnapshotView()) {
+        try (var view = state.openView()) {
             return view.revisionAt(micros);
         }
     }
@@ -384,7 +284,7 @@ public final class MvccStore implements Store {
     @Override
     public Map<String, Long> gauges() {
         var gauges = new TreeMap<>(bytes.gauges());
-        gauges.putAll(metadata.gauges());
+        gauges.putAll(state.metadata().gauges());
         gauges.put("durable_index", durable.index());
         gauges.put("history_bytes", historyBytes());
         gauges.put("recent_keys", (long) transition.recentKeys());
@@ -394,17 +294,17 @@ public final class MvccStore implements Store {
 
     @Override
     public long recentBound() {
-        return metadata.recentBound();
+        return state.metadata().recentBound();
     }
 
     @Override
     public List<IntentSet> intentSets() {
-        return metadata.large().sets();
+        return state.metadata().large().sets();
     }
 
     @Override
     public long historyBytes() {
-        var from = VersionRecords.endedAfter(metadata.floors().history());
+        var from = VersionRecords.endedAfter(state.metadata().floors().history());
         return bytes.sizeOf(ColumnFamily.ENDED, from, VersionRecords.endedAfter(Long.MAX_VALUE));
     }
 
@@ -421,73 +321,16 @@ public final class MvccStore implements Store {
     @Override
     public void close() {
         batch.close();
-        isClosed = true;
-        shareSnapshot(null);
+        state.close();
         bytes.close();
     }
 
     private void writeMetadata(StateMetadata after) {
         try {
             batch.put(ColumnFamily.META, MetaRows.metadata(), after.encode());
-            write(after, false);
+            state.write(batch, after, false);
         } finally {
             batch.clear();
-        }
-    }
-
-    private void write(StateMetadata after, boolean changesDefinitions) {
-        long sequence = writeSequence | 1;
-        writeSequence = sequence;
-        boolean leavesUnfolded = !after.large().committed().isEmpty();
-        if (leavesUnfolded) {
-            hasUnfolded = true;
-        }
-        bytes.write(batch);
-        metadata = after;
-        hasUnfolded = leavesUnfolded;
-        if (changesDefinitions) {
-            definitions = new DefinitionCache();
-        }
-        // After an exception the sequence stays odd. The batch may or may not be written, so
-        // readers take the metadata from their snapshot.
-        writeSequence = sequence + 1;
-        shareSnapshot(null);
-    }
-
-    private SnapshotView openSnapshotView() {
-        long before = writeSequence;
-        var known = cachedSnapshot.get();
-        var shared = known != null && known.sequence == before ? known.state.view() : null;
-        if (shared != null) {
-            return shared;
-        }
-        var snapshot = bytes.openSnapshot();
-        var now = metadata;
-        var cache = definitions;
-        boolean isNewest = (before & 1) == 0 && writeSequence == before;
-        if (!isNewest) {
-            now = new StateReader(snapshot).metadata();
-            cache = new DefinitionCache();
-        }
-        var state = new SharedSnapshot(snapshot, now, cache);
-        var view = Objects.requireNonNull(state.view(), "it was just opened");
-        if (isNewest) {
-            shareSnapshot(new CachedSnapshot(before, state));
-        } else {
-            state.release();
-        }
-        return view;
-    }
-
-    /// Offers `next` to later readers, and releases the snapshot that was offered before.
-    private void shareSnapshot(@Nullable CachedSnapshot next) {
-        var before = cachedSnapshot.getAndSet(next);
-        if (before != null) {
-            before.state.release();
-        }
-        // A concurrent close may have run before `next` was set, and so missed it.
-        if (next != null && isClosed) {
-            shareSnapshot(null);
         }
     }
 

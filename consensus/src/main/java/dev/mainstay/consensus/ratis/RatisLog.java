@@ -10,7 +10,6 @@ import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
-import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
@@ -36,23 +35,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The [ReplicatedLog] on Apache Ratis. It creates and connects all components of this package.
 /// Thread-safe.
-///
-/// [CheckpointInstaller] may close and rebuild Ratis' server during the lifetime of this object;
-/// `current` is the running server.
 public final class RatisLog implements ReplicatedLog {
-
-    private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
 
     private static final Duration ROUND_TIMEOUT_MAX = Duration.ofSeconds(2);
 
     private final RatisServer.Plan plan;
     private final MemberId self;
     private final LogListener listener;
+    private final ServerLifecycle lifecycle;
+    private final LeadershipTransfers transfers;
     private final MemberEvents events;
     private final Proposals proposals;
     private final GroupCommit groupCommit;
@@ -62,8 +56,6 @@ public final class RatisLog implements ReplicatedLog {
     private final HealthMonitor health;
     private final GroupChanges changes;
     private final HealthActions healthActions;
-    private final InterimLeader interimLeader;
-    private final LeaderPreference preference;
     private final ElectionTimer elections;
     private final IsolationDetector isolation;
     private final ScheduledExecutorService timer =
@@ -77,29 +69,18 @@ public final class RatisLog implements ReplicatedLog {
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-    /// Held while Ratis' server is started or closed.
-    private final Object serverLock = new Object();
-
-    /// Null before the first start and during a rebuild. Written under `lifeLock`, read by all.
-    private volatile @Nullable RatisServer current;
-
-    /// Written under `lifeLock`; read by proposers.
-    private volatile boolean isClosing;
-
-    /// See [#beforeTransfer]. Set once, after the node has started.
-    private volatile Supplier<Runnable> preparation = GroupChanges.AT_ONCE;
-
     private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers) {
         this.plan = plan;
         this.self = plan.identity().member();
         this.listener = listener;
         var timeout = plan.settings().electionTimeout();
         var host = new Host();
-        this.proposals = new Proposals(() -> current, this::refusing);
+        this.lifecycle = new ServerLifecycle(plan);
+        this.proposals = new Proposals(lifecycle::current, this::refusing);
         this.groupCommit = new GroupCommit("proposer", proposals, TestHooks::micros);
         this.rounds =
                 new ReadIndexRounds(
-                        new ThisMember(self, () -> current),
+                        new ThisMember(self, lifecycle::current),
                         peers,
                         new VoterTerms(plan, peers),
                         timer,
@@ -113,19 +94,18 @@ public final class RatisLog implements ReplicatedLog {
                 new MemberEvents(
                         plan, listener, proposals, rounds, checkpoints, installs, removal, host);
         this.changes = new GroupChanges(events, timeout, peers::fitness);
-        this.elections = new ElectionTimer(() -> current, timer, workers, timeout);
+        this.elections = new ElectionTimer(lifecycle::current, timer, workers, timeout);
         this.isolation =
                 new IsolationDetector(events::silentMillis, peers::term, timeout, System::nanoTime);
-        this.interimLeader = new InterimLeader(events, peers::fitness, timeout);
-        this.preference =
-                new LeaderPreference(
-                        peers::fitness,
-                        to -> transferLeadership(to, timeout.multipliedBy(5)),
-                        System::nanoTime);
+        this.transfers =
+                new LeadershipTransfers(lifecycle, events, changes, peers, workers, timeout);
         this.healthActions = new HealthActions(plan, host, changes, checkpoints, workers);
         this.health =
                 new HealthMonitor(
-                        () -> current, plan.testHooks().disk(), plan.settings(), healthActions);
+                        lifecycle::current,
+                        plan.testHooks().disk(),
+                        plan.settings(),
+                        healthActions);
     }
 
     /// Starts this member. On return it takes part in its group, or waits to be added if it is
@@ -160,9 +140,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     private void open() throws CannotStartException {
-        synchronized (serverLock) {
-            current = RatisServer.start(plan, events, events);
-        }
+        lifecycle.start(events);
         groupCommit.start();
         health.start();
         elections.start();
@@ -212,7 +190,8 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public EntrySource entries() {
-        return new CommittedEntries(() -> current, AdoptedIndex.in(plan.settings().directory()));
+        return new CommittedEntries(
+                lifecycle::current, AdoptedIndex.in(plan.settings().directory()));
     }
 
     @Override
@@ -221,10 +200,10 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     private @Nullable Reason refusing(Footprint footprint) {
-        if (isClosing) {
+        if (lifecycle.isClosing()) {
             return Reason.SHUTTING_DOWN;
         }
-        if (interimLeader.isOffering()) {
+        if (transfers.isPassingOn()) {
             return Reason.NOT_LEADER;
         }
         return health.hasRoomFor(footprint) ? null : Reason.DISK_FULL;
@@ -234,24 +213,24 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public long leadingTerm() {
-        var server = current;
+        var server = lifecycle.current();
         long term = server == null ? 0 : server.leadingTerm();
-        return server != null && current == server && !server.isClosing() ? term : 0;
+        return server != null && lifecycle.isRunning(server) ? term : 0;
     }
 
     @Override
     public long termBefore(long term) {
-        var server = current;
+        var server = lifecycle.current();
         return server == null ? term - 1 : server.termBefore(term);
     }
 
     @Override
     public MemberStatus status() {
-        var server = current;
+        var server = lifecycle.current();
         if (server != null) {
             var status = server.status(events.committed());
             // Check again: if Ratis restarted meanwhile, this answer is out of date.
-            if (current == server && !server.isClosing()) {
+            if (lifecycle.isRunning(server)) {
                 return status;
             }
         }
@@ -260,13 +239,13 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public LogIndex committed() {
-        var server = current;
+        var server = lifecycle.current();
         return server == null ? status().committed() : server.committed(events.committed());
     }
 
     @Override
     public void replaceState() {
-        var server = current;
+        var server = lifecycle.current();
         var leader = server == null ? null : server.leader();
         if (leader == null) {
             return;
@@ -285,7 +264,7 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public long leaderSilentMillis() {
-        var server = current;
+        var server = lifecycle.current();
         return server == null ? -1 : server.leaderSilentMillis();
     }
 
@@ -296,13 +275,13 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public Membership membership() {
-        var server = current;
+        var server = lifecycle.current();
         return server == null ? Membership.NONE : server.membership();
     }
 
     @Override
     public LogIndex matchIndex(MemberId member) {
-        var server = current;
+        var server = lifecycle.current();
         if (server == null || !server.division().getInfo().isLeader()) {
             return LogIndex.NONE;
         }
@@ -314,7 +293,7 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public @Nullable ReplicationThread replicationThread(MemberId member) {
-        var server = current;
+        var server = lifecycle.current();
         boolean isLeader = server != null && server.division().getInfo().isLeader();
         return isLeader ? events.replicationThread(member) : null;
     }
@@ -323,47 +302,35 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public void beforeTransfer(Supplier<Runnable> preparation) {
-        this.preparation = preparation;
+        transfers.beforeTransfer(preparation);
     }
 
     @Override
     public void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
-        changes.transfer(running(), target, timeout, preparation);
+        transfers.transfer(target, timeout);
     }
 
     @Override
     public void preferLeaders(Map<String, Integer> priorities) {
-        var server = current;
-        if (server != null && !isClosing) {
-            server.setPriorities(priorities);
-            workers.execute(() -> preference.check(server));
-        }
+        transfers.prefer(priorities);
     }
 
     @Override
     public void changeMembers(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
-        changes.change(running(), add, remove, timeout);
+        changes.change(lifecycle.running(), add, remove, timeout);
     }
 
     @Override
     public void changeReplicas(@Nullable Member add, @Nullable MemberId promote, Duration timeout)
             throws LogOperationException, InterruptedException {
-        changes.changeReplicas(running(), add, promote, timeout);
+        changes.changeReplicas(lifecycle.running(), add, promote, timeout);
     }
 
     @Override
     public void checkpoint() throws LogOperationException, InterruptedException {
         checkpoints.take();
-    }
-
-    private RatisServer running() throws LogOperationException {
-        var server = current;
-        if (server == null) {
-            throw new LogOperationException(Kind.NOT_LEADER, "this member is restarting");
-        }
-        return server;
     }
 
     @Override
@@ -381,7 +348,7 @@ public final class RatisLog implements ReplicatedLog {
         gauges.put("apply.stalled.seconds", (double) health.applyStalledSeconds());
         gauges.put("disk.full", health.isDiskFull() ? 1.0 : 0.0);
         RatisGauges.collect(self.toString(), gauges);
-        var server = current;
+        var server = lifecycle.current();
         if (server != null) {
             RatisGauges.collect(server.division(), gauges);
         }
@@ -392,29 +359,23 @@ public final class RatisLog implements ReplicatedLog {
     // --- stopping
 
     void fail(String reason, @Nullable Throwable cause) {
-        if (!isClosing && !events.isRemoved() && hasFailed.compareAndSet(false, true)) {
+        if (!lifecycle.isClosing() && !events.isRemoved() && hasFailed.compareAndSet(false, true)) {
             listener.failed(reason, cause);
         }
     }
 
     @Nullable RatisServer current() {
-        return current;
+        return lifecycle.current();
     }
 
     @Override
     public void close() {
-        isClosing = true;
+        lifecycle.markClosing();
         groupCommit.stopAccepting();
         health.close();
         isolation.close();
         installs.close();
-        synchronized (serverLock) {
-            var server = current;
-            if (server != null) {
-                server.close();
-            }
-            current = null;
-        }
+        lifecycle.close();
         checkpoints.close();
         groupCommit.close();
         rounds.close();
@@ -423,37 +384,17 @@ public final class RatisLog implements ReplicatedLog {
         workers.shutdownNow();
     }
 
-    private void rebuild(String why) {
-        synchronized (serverLock) {
-            var server = current;
-            if (isClosing || server == null) {
-                return;
-            }
-            LOG.warn("restarting Raft on this node: {}", why);
-            current = null;
-            server.close();
-            groupCommit.abandon(Reason.NOT_LEADER);
-            try {
-                current = RatisServer.start(plan, events, events);
-            } catch (CannotStartException e) {
-                fail("Raft did not start again", e);
-            }
-        }
-    }
-
     private final class Host
             implements CheckpointInstaller.Host, Checkpoints.Host, MemberEvents.Host {
 
         @Override
         public @Nullable RatisServer current() {
-            return current;
+            return lifecycle.current();
         }
 
         @Override
         public @Nullable RatisServer awaitServer() {
-            synchronized (serverLock) {
-                return current;
-            }
+            return lifecycle.awaitCurrent();
         }
 
         @Override
@@ -468,26 +409,16 @@ public final class RatisLog implements ReplicatedLog {
 
         @Override
         public void elected() {
-            if (!isClosing) {
-                workers.execute(this::passOnIfBehind);
-            }
-        }
-
-        private void passOnIfBehind() {
-            var server = awaitServer();
-            try {
-                // A member chosen by the previous leader or by an operator keeps the leadership.
-                if (server != null && !events.offer().isSwitchoverTo(server.term())) {
-                    interimLeader.lead(server);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            transfers.elected();
         }
 
         @Override
         public void rebuild(String why) {
-            RatisLog.this.rebuild(why);
+            try {
+                lifecycle.restart(why, events, () -> groupCommit.abandon(Reason.NOT_LEADER));
+            } catch (CannotStartException e) {
+                fail("Raft did not start again", e);
+            }
         }
 
         @Override

@@ -1,0 +1,86 @@
+package dev.mainstay.consensus.ratis;
+
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Peers;
+import dev.mainstay.consensus.ReplicatedLog;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Hands the leadership to a better leader: the one that an operator names, one with a higher
+/// priority ([LeaderPreference]), or one that has less to apply ([InterimLeader]). Thread-safe.
+final class LeadershipTransfers {
+
+    private final ServerLifecycle lifecycle;
+    private final MemberEvents events;
+    private final GroupChanges changes;
+    private final Executor workers;
+    private final InterimLeader interimLeader;
+    private final LeaderPreference preference;
+
+    /// See [ReplicatedLog#beforeTransfer]. Set once, after the node has started.
+    private volatile Supplier<Runnable> preparation = GroupChanges.AT_ONCE;
+
+    LeadershipTransfers(
+            ServerLifecycle lifecycle,
+            MemberEvents events,
+            GroupChanges changes,
+            Peers peers,
+            Executor workers,
+            Duration electionTimeout) {
+        this.lifecycle = lifecycle;
+        this.events = events;
+        this.changes = changes;
+        this.workers = workers;
+        interimLeader = new InterimLeader(events, peers::fitness, electionTimeout);
+        preference =
+                new LeaderPreference(
+                        peers::fitness,
+                        to -> transfer(to, electionTimeout.multipliedBy(5)),
+                        System::nanoTime);
+    }
+
+    void beforeTransfer(Supplier<Runnable> preparation) {
+        this.preparation = preparation;
+    }
+
+    void transfer(@Nullable MemberId target, Duration timeout)
+            throws LogOperationException, InterruptedException {
+        changes.transfer(lifecycle.running(), target, timeout, preparation);
+    }
+
+    void prefer(Map<String, Integer> priorities) {
+        var server = lifecycle.current();
+        if (server != null && !lifecycle.isClosing()) {
+            server.setPriorities(priorities);
+            workers.execute(() -> preference.check(server));
+        }
+    }
+
+    /// Reports that this member has won an election. Returns at once.
+    void elected() {
+        if (!lifecycle.isClosing()) {
+            workers.execute(this::passOnIfBehind);
+        }
+    }
+
+    /// Returns whether this member is passing on a leadership that it has just won.
+    boolean isPassingOn() {
+        return interimLeader.isOffering();
+    }
+
+    private void passOnIfBehind() {
+        var server = lifecycle.awaitCurrent();
+        try {
+            // A member chosen by the previous leader or by an operator keeps the leadership.
+            if (server != null && !events.offer().isSwitchoverTo(server.term())) {
+                interimLeader.lead(server);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.mainstay.server.sql.commit;
+
+import static dev.mainstay.server.sql.commit.CommitVerdicts.answer;
+import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// Blocks a session until this node has started, knows a leader, or has applied enough of the log.
+/// A wait that times out becomes an SQL error. Thread-safe.
+final class GatewayWaits {
+
+    static final Duration POLL = Duration.ofMillis(5);
+    private static final Duration APPLY_POLL = Duration.ofMillis(1);
+
+    /// How long a statement waits for a leader or a majority.
+    final Duration timeout;
+
+    private final Gateway gateway;
+
+    GatewayWaits(Gateway gateway, Duration timeout) {
+        this.gateway = gateway;
+        this.timeout = timeout;
+    }
+
+    void awaitPosition(long lsn) {
+        if (Long.compareUnsigned(lsn(), lsn) >= 0) {
+            return;
+        }
+        if (!Deadline.in(timeout)
+                .awaitUninterruptibly(APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
+            throw new SqlException(
+                            SqlState.QUERY_CANCELED,
+                            "timed out while waiting for target LSN " + formatLsn(lsn))
+                    .withDetail("This node has replayed up to " + formatLsn(lsn()) + ".");
+        }
+    }
+
+    private long lsn() {
+        return gateway.store().position().lsn();
+    }
+
+    private static String formatLsn(long lsn) {
+        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
+    }
+
+    void awaitRevision(long revision) {
+        if (!Deadline.in(timeout)
+                .awaitRoundTrip(() -> gateway.store().position().revision() >= revision)) {
+            throw unavailable("this node lags behind its leader");
+        }
+    }
+
+    /// Waits for everything that this node knows to be committed.
+    void catchUp() {
+        var applied = new BlockingReply<Readiness>();
+        gateway.whenCaughtUp(applied);
+        applied.awaitUninterruptibly();
+    }
+
+    /// Fails at once on a leader that is cut off: waiting would be useless, and would keep the
+    /// client from trying other nodes.
+    void checkNotCutOff() {
+        if (gateway.isCutOff()) {
+            throw unavailable(
+                    "this node was the leader, and no majority of the members answers it");
+        }
+    }
+
+    /// Asks the gateway whether a read may run, and waits for the answer.
+    void awaitReady(Consumer<Consumer<Readiness>> question) {
+        checkNotCutOff();
+        var ready = new BlockingReply<Readiness>();
+        question.accept(ready);
+        switch (take(() -> ready.take(this::checkNotCutOff))) {
+            case Readiness.Ready _ -> {}
+            case Readiness.NoLeader(var reason) -> throw unavailable(reason);
+            case Readiness.TooSlow _ -> throw unavailable("this node lags behind its leader");
+        }
+    }
+
+    void awaitStart(Deadline deadline) {
+        if (!deadline.awaitUninterruptibly(POLL, () -> !gateway.isStarting())) {
+            throw new SqlException(
+                            SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
+                    .withDetail("This node has not caught up with the others yet.");
+        }
+    }
+
+    /// Waits until a leader is known. Throws [LockOwner.LostException] if it is this node.
+    Member awaitLeader() {
+        var deadline = deadline();
+        while (true) {
+            if (gateway.leadingTerm() != 0) {
+                throw new LockOwner.LostException();
+            }
+            CommitVerdicts.requireWritable(gateway);
+            var status = gateway.status();
+            var leader = status.leader();
+            if (leader != null && !leader.equals(status.self())) {
+                var member = gateway.membership().find(leader);
+                if (member.isPresent()) {
+                    return member.get();
+                }
+            }
+            checkNotCutOff();
+            if (!deadline.park(POLL)) {
+                throw unavailable("no leader is known");
+            }
+        }
+    }
+
+    Deadline deadline() {
+        return Deadline.in(timeout);
+    }
+
+    interface Answers<T> {
+        T take() throws InterruptedException;
+    }
+
+    static <T> T take(Answers<T> answer) {
+        try {
+            return answer.take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        }
+    }
+}
