@@ -16,7 +16,6 @@ public final class QueryCatalog {
 
     private final SessionContext context;
     private final CatalogView planned;
-    private final boolean isWriting;
 
     /// The role that needs EXECUTE on the query's functions; 0 for the current user of each call.
     private final int checkedRole;
@@ -36,7 +35,6 @@ public final class QueryCatalog {
     /// @param isWriting a write runs parts of its work as other roles, such as a table's owner
     QueryCatalog(SessionContext context, boolean isWriting) {
         this.context = context;
-        this.isWriting = isWriting;
         current = context.env.statementCatalog();
         planned = current.get();
         checkedRole = isWriting ? 0 : context.state.currentRole();
@@ -66,10 +64,9 @@ public final class QueryCatalog {
         return change != plannedChange;
     }
 
-    /// Whether a function that the query has called has run DDL, which [#resume] would show. A
-    /// write keeps its catalog, to which its open tables belong.
+    /// Whether a function that the query has called has run DDL, which [#resume] would show.
     boolean isBehind() {
-        return !isWriting && context.catalog.lastChange(context.transaction()) != change;
+        return context.catalog.lastChange(context.transaction()) != change;
     }
 
     /// Catches up with what the session has done since the query's last row. Must run under the

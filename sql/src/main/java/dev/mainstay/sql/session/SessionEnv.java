@@ -97,8 +97,14 @@ public final class SessionEnv implements Env {
 
     /// Shows the DDL of a function that has returned to the rest of the query that called it.
     public void followCall() {
-        if (query != null && query.current().equals(view) && query.isBehind()) {
-            query.resume();
+        if (query == null || !query.isBehind()) {
+            return;
+        }
+        boolean hasAdoptedCatalog = !query.current().equals(view);
+        query.resume();
+        if (hasAdoptedCatalog) {
+            overrideCatalog(newestCatalog());
+        } else {
             view = query.current();
         }
     }
