@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -169,7 +170,7 @@ final class BulkLoad implements Rows {
 
     /// Returns the expression for an input value, with a check of the column's domain if it has
     /// one.
-    private static Expr given(int place, Relation.Column column, Execution execution) {
+    private static Expr given(int place, Column column, Execution execution) {
         var type = execution.type(column.type());
         if (type.kind() != TypeKind.DOMAIN) {
             return new Expr.Slot(0, place, column.type(), column.typmod());

@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -64,7 +65,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
     }
 
     @Override
-    public Expr assigned(Expr value, Relation.Column column) {
+    public Expr assigned(Expr value, Column column) {
         return new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
                 .coerceToColumn(value, column);
     }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PartitionBound;
@@ -126,7 +127,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
 
     /// Returns the column that has this default or generation expression, or null if there is none
     /// or there are several. The column's type decides which casts the expression has.
-    private static Relation.@Nullable Column onlyColumnWithDefault(String sql, Relation relation) {
+    private static @Nullable Column onlyColumnWithDefault(String sql, Relation relation) {
         var found =
                 relation.columns().stream()
                         .filter(column -> !column.isDropped() && sql.equals(column.defaultText()))
@@ -231,7 +232,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     @Override
     public String view(Relation view, boolean isPretty) {
         var query = Analyzer.forDefinitions(context()).readView(view);
-        var names = view.columns().stream().map(Relation.Column::name).toList();
+        var names = view.columns().stream().map(Column::name).toList();
         return deparser(isPretty).query(query, List.copyOf(names));
     }
 

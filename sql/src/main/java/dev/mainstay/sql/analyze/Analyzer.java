@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -229,7 +230,7 @@ public final class Analyzer {
     }
 
     /// Coerces a value to a column's type, as an assignment does.
-    public Expr coerceToColumn(Expr value, Relation.Column column) {
+    public Expr coerceToColumn(Expr value, Column column) {
         var converted =
                 analysis.coercions.toTarget(
                         value, column.type(), column.typmod(), CoercionMode.assignment(0));
@@ -247,7 +248,7 @@ public final class Analyzer {
 
     /// Returns a column's default: its own, its identity sequence's or its domain's. Null means
     /// NULL.
-    public @Nullable Expr defaultOf(Relation relation, Relation.Column column) {
+    public @Nullable Expr defaultOf(Relation relation, Column column) {
         return guarded(() -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
                 .map(value -> collated(relation, () -> value))
                 .orElse(null);

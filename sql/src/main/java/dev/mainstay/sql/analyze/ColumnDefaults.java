@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -118,12 +119,12 @@ final class ColumnDefaults {
 
     /// Keeps `SET column = DEFAULT` for a generated column, because it fires the column's triggers.
     /// The writer computes the value.
-    private static Target ofGenerated(Target target, Relation.Column column) {
+    private static Target ofGenerated(Target target, Column column) {
         return target.with(new Expr.Const(column.type(), column.typmod(), null, 0));
     }
 
     /// Throws 428C9 for a GENERATED ALWAYS column.
-    static void checkUpdate(Relation.Column column) {
+    static void checkUpdate(Column column) {
         checkWritable(column, false, OverridingKind.NOT_SET);
     }
 
@@ -138,8 +139,7 @@ final class ColumnDefaults {
 
     /// Throws 428C9 if the column accepts no explicit value. Returns true if OVERRIDING USER VALUE
     /// discards the value.
-    private static boolean checkWritable(
-            Relation.Column column, boolean isInsert, OverridingKind override) {
+    private static boolean checkWritable(Column column, boolean isInsert, OverridingKind override) {
         boolean isUserValue = isInsert && override == OverridingKind.USER_VALUE;
         if (column.identity() != IdentityKind.NONE && isUserValue) {
             return true;
@@ -192,7 +192,7 @@ final class ColumnDefaults {
     private static void fillValues(
             QueryScope scope,
             TargetTables.WriteTarget table,
-            Relation.Column column,
+            Column column,
             Expr expression,
             boolean isUnused) {
         var values = values(scope, expression);
@@ -217,7 +217,7 @@ final class ColumnDefaults {
 
     /// Returns the view's default for the column, or else the table's.
     private static @Nullable Expr of(
-            AnalysisState analysis, TargetTables.WriteTarget table, Relation.Column column) {
+            AnalysisState analysis, TargetTables.WriteTarget table, Column column) {
         var view = table.view();
         if (view != null) {
             for (int i = 0; i < view.columns().size(); i++) {
@@ -239,7 +239,7 @@ final class ColumnDefaults {
     }
 
     /// Returns the default of the column or of its domain, or null.
-    static @Nullable Expr of(AnalysisState analysis, Relation relation, Relation.Column column) {
+    static @Nullable Expr of(AnalysisState analysis, Relation relation, Column column) {
         if (column.identity() != IdentityKind.NONE) {
             return new Expr.NextValue(sequence(analysis, relation, column), column.type());
         }
@@ -255,7 +255,7 @@ final class ColumnDefaults {
                 analysis, null, text, ExpressionKind.DEFAULT, column.type(), column.typmod());
     }
 
-    private static int sequence(AnalysisState analysis, Relation relation, Relation.Column column) {
+    private static int sequence(AnalysisState analysis, Relation relation, Column column) {
         for (var other : analysis.catalog.relationsMentioning(relation.oid())) {
             var sequence = other.sequence();
             if (sequence != null

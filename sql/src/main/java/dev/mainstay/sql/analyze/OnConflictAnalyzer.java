@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.PreparableStmt.OnConflictClause;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -152,7 +153,7 @@ final class OnConflictAnalyzer {
 
     /// Returns whether the index has a key for each element that names a collation.
     private static boolean hasCollations(
-            QueryScope scope, Relation relation, Relation.Index index, List<IndexElem> elements) {
+            QueryScope scope, Relation relation, Index index, List<IndexElem> elements) {
         for (var element : elements) {
             if (element.collation().isEmpty()) {
                 continue;
@@ -170,7 +171,7 @@ final class OnConflictAnalyzer {
     }
 
     /// A constraint's index is invalid only after a failed upgrade of its keys, and still enforced.
-    private static boolean isOfConstraint(Relation relation, Relation.Index index) {
+    private static boolean isOfConstraint(Relation relation, Index index) {
         return relation.constraints().stream().anyMatch(key -> key.index() == index.oid());
     }
 
@@ -218,8 +219,7 @@ final class OnConflictAnalyzer {
     }
 
     /// Returns the columns that are keys of the index, also those that were written in parentheses.
-    private static Set<Integer> plainColumns(
-            QueryScope scope, Relation relation, Relation.Index index) {
+    private static Set<Integer> plainColumns(QueryScope scope, Relation relation, Index index) {
         var columns = new HashSet<Integer>();
         for (var part : index.parts()) {
             var text = part.expression();

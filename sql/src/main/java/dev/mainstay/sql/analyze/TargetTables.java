@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -27,7 +28,7 @@ final class TargetTables {
     /// @param view the updatable view that the statement names, or null
     record WriteTarget(Relation relation, int entry, NamespaceItem item, @Nullable View view) {
 
-        Relation.Column column(int attribute) {
+        Column column(int attribute) {
             return relation.column(attribute);
         }
     }

@@ -171,12 +171,12 @@ public final class CollationCatalog {
                                 .toList());
     }
 
-    public Collator collator(Relation.Column column) {
+    public Collator collator(Column column) {
         return collator(column.type(), collation(column));
     }
 
     /// Returns a column's collation, or 0 if its type takes none.
-    public int collation(Relation.Column column) {
+    public int collation(Column column) {
         return column.collation() == 0 ? ofType(column.type()) : column.collation();
     }
 }

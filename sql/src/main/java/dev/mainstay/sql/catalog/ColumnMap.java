@@ -116,7 +116,7 @@ public final class ColumnMap {
             if (moved[c.number()] == 0 && !c.isDropped()) {
                 moved[c.number()] = columns.size() + 1;
                 columns.add(
-                        new Relation.Column(
+                        new Column(
                                 columns.size() + 1,
                                 c.name(),
                                 c.type(),
@@ -159,8 +159,8 @@ public final class ColumnMap {
     }
 
     /// Returns the same index for a table whose columns have other numbers.
-    public static Relation.Index renumbered(Relation.Index i, IntUnaryOperator numbers) {
-        return new Relation.Index(
+    public static Index renumbered(Index i, IntUnaryOperator numbers) {
+        return new Index(
                 i.oid(),
                 i.name(),
                 i.storage(),

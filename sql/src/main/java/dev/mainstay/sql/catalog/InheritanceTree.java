@@ -126,7 +126,7 @@ public final class InheritanceTree {
     }
 
     /// Returns whether a constraint is a check that children must have too.
-    public static boolean isInheritable(Relation.Constraint constraint) {
+    public static boolean isInheritable(Constraint constraint) {
         return constraint.kind() == ConstraintKind.CHECK && !constraint.isNoInherit();
     }
 
@@ -139,7 +139,7 @@ public final class InheritanceTree {
     /// Returns whether a foreign key only stands for one partition of the table that another key of
     /// the same table refers to. Such a key guards the rows of that partition, and asks nothing of
     /// the referencing rows.
-    public static boolean isForReferencedPartition(Relation table, Relation.Constraint key) {
+    public static boolean isForReferencedPartition(Relation table, Constraint key) {
         int parent = table.inheritance().parentPart(key.oid());
         return parent != 0 && table.constraints().stream().anyMatch(other -> other.oid() == parent);
     }

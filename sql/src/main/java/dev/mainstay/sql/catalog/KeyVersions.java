@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -93,7 +92,7 @@ public final class KeyVersions {
     }
 
     /// Returns the valid indexes of permanent tables whose keys have a faulty form.
-    public static List<Relation.Index> outdated(CatalogView catalog) {
+    public static List<Index> outdated(CatalogView catalog) {
         return catalog.relations().stream()
                 .filter(table -> table.session() == 0)
                 .flatMap(table -> table.indexes().stream())

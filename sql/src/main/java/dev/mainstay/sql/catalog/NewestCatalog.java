@@ -1,7 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.txn.NewerIndexes;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;

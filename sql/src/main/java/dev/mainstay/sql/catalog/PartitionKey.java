@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 ///
 /// @param parts the key's columns and expressions. Each has a btree operator class, also in a hash
 ///   key, where that class names the equality
-public record PartitionKey(Strategy strategy, List<Relation.Part> parts) {
+public record PartitionKey(Strategy strategy, List<Index.Part> parts) {
     /// `pg_partitioned_table.partstrat`.
     public enum Strategy {
         HASH('h'),

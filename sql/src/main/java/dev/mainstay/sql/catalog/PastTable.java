@@ -1,8 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;

@@ -1,13 +1,9 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.ForeignKey;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Constraint.ForeignKey;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
-import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;

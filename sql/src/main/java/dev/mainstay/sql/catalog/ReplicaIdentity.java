@@ -14,7 +14,7 @@ public record ReplicaIdentity(ReplicaIdentityKind kind, int index) {
             new ReplicaIdentity(ReplicaIdentityKind.DEFAULT, 0);
 
     /// Returns the index whose key identifies the table's rows, or null if there is none.
-    public static Relation.@Nullable Index indexOf(Relation table) {
+    public static @Nullable Index indexOf(Relation table) {
         var identity = table.replicaIdentity();
         var index =
                 switch (identity.kind) {
@@ -30,12 +30,12 @@ public record ReplicaIdentity(ReplicaIdentityKind kind, int index) {
         if (table.replicaIdentity().kind == ReplicaIdentityKind.FULL) {
             return table.columns().stream()
                     .filter(column -> !column.isDropped())
-                    .map(Relation.Column::number)
+                    .map(Column::number)
                     .toList();
         }
         var index = indexOf(table);
         return index == null
                 ? List.of()
-                : index.parts().stream().map(Relation.Part::column).distinct().sorted().toList();
+                : index.parts().stream().map(Index.Part::column).distinct().sorted().toList();
     }
 }

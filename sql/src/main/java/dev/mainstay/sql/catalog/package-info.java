@@ -5,9 +5,10 @@
 ///
 /// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
 ///
-/// - Descriptors: [CatalogObject], [Relation], [TableFlags], [StoredSql], [Routine], [UserType],
-///   [Extension], [ExtensionMembers], [AggregateDefinition], [UserOperator], [UserCast],
-///   [PgDatabase], [Comment], [TableStatistics], [ObjectAddress], [DerivedOids].
+/// - Descriptors: [CatalogObject], [Relation], [Column], [Index], [Constraint], [Trigger],
+///   [TableFlags], [StoredSql], [Routine], [UserType], [Extension], [ExtensionMembers],
+///   [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase], [Comment], [TableStatistics],
+///   [ObjectAddress], [DerivedOids].
 /// - Text search: [TextSearchObject], [BuiltInTextSearch].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].

@@ -2,6 +2,7 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.TableLayout;
@@ -41,8 +42,8 @@ final class ChangeFormat {
         var names = new RegTypeNames(catalog);
         formats = Formats.DEFAULT.withNames(names);
         var present = table.columns().stream().filter(column -> !column.isDropped()).toList();
-        numbers = present.stream().mapToInt(Relation.Column::number).toArray();
-        columns = texts(present.stream().map(Relation.Column::name).toArray());
+        numbers = present.stream().mapToInt(Column::number).toArray();
+        columns = texts(present.stream().map(Column::name).toArray());
         types =
                 texts(
                         present.stream()

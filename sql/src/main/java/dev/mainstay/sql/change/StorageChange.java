@@ -2,6 +2,7 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.table.IndexKeys;
 import dev.mainstay.sql.table.TableLayout;
@@ -79,7 +80,7 @@ public record StorageChange(
         if (actual.kind == Kind.REWRITE) {
             transaction.beforeImages().track(after.storage(), after.storage());
             after.indexes().stream()
-                    .filter(Relation.Index::isAlwaysUnique)
+                    .filter(Index::isAlwaysUnique)
                     .forEach(index ->
                             transaction.beforeImages().track(index.storage(), after.storage()));
         }

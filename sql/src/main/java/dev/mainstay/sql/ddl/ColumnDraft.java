@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.kind.IdentityKind;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.QualifiedName;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.system.TypeStorage;
@@ -83,7 +83,7 @@ public final class ColumnTypes {
         var parts = ddl.view().relation(relation);
         int deepest = 0;
         enclosingRows++;
-        for (var part : parts == null ? List.<Relation.Column>of() : parts.columns()) {
+        for (var part : parts == null ? List.<Column>of() : parts.columns()) {
             if (!part.isDropped()) {
                 deepest = Math.max(deepest, depth(part.name(), part.type()));
             }

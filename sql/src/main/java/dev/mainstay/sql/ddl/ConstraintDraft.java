@@ -1,8 +1,8 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.TableElement.Attributes;
-import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.ForeignKey;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Constraint.ForeignKey;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
@@ -239,7 +240,7 @@ public final class DdlPermissions {
     }
 
     /// Checks the REFERENCES privilege on these columns.
-    public void checkReferences(Relation table, List<Relation.Column> columns) {
+    public void checkReferences(Relation table, List<Column> columns) {
         var rights = privileges(user);
         if (columns.stream()
                 .anyMatch(column ->

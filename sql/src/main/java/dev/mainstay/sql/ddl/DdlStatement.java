@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
@@ -287,7 +288,7 @@ public final class DdlStatement {
     }
 
     /// The result of a name look-up: a relation, or an index with its table.
-    public record Resolved(Relation relation, Relation.@Nullable Index index) {
+    public record Resolved(Relation relation, @Nullable Index index) {
 
         public String name() {
             return index == null ? relation.name() : index.name();
@@ -367,7 +368,7 @@ public final class DdlStatement {
     }
 
     /// Builds the entries of an index, and shows the progress under the name of the command.
-    public void fill(Relation table, Relation.Index index, String command) {
+    public void fill(Relation table, Index index, String command) {
         if (table.isPartitioned()) {
             return;
         }
@@ -393,7 +394,7 @@ public final class DdlStatement {
     }
 
     /// Throws 55006 if an open query of this session scans the index.
-    public void checkNotScanned(Relation.Index index, String command) {
+    public void checkNotScanned(Index index, String command) {
         if (backend().hasCursorOn(index.oid())) {
             throw new SqlException(
                     SqlState.OBJECT_IN_USE,

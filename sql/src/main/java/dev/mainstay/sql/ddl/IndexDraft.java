@@ -1,8 +1,8 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.KeyVersions;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.statemachine.Feature;
 import java.util.List;
 import java.util.Map;

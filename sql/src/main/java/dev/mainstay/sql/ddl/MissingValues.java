@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
-import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;

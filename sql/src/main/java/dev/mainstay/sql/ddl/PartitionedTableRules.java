@@ -2,8 +2,9 @@ package dev.mainstay.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -36,7 +37,7 @@ public final class PartitionedTableRules {
         }
     }
 
-    private static void checkCovered(Relation table, Relation.Index index, Part part) {
+    private static void checkCovered(Relation table, Index index, Part part) {
         var kind = index.isPrimary() ? "PRIMARY KEY" : "UNIQUE";
         if (part.column() == 0) {
             throw new SqlException(

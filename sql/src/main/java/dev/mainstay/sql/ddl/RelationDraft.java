@@ -1,18 +1,18 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Inheritance;
 import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
-import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.TableFlags;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;

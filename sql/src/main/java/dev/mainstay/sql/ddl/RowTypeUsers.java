@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
@@ -46,7 +47,7 @@ public final class RowTypeUsers {
         var added = relation.columns.getLast();
         for (var other :
                 rowType == 0 ? List.<Relation>of() : ddl.view().relationsUsingType(rowType)) {
-            for (var column : other.storage() == 0 ? List.<Relation.Column>of() : other.columns()) {
+            for (var column : other.storage() == 0 ? List.<Column>of() : other.columns()) {
                 if (!isUsedBy(column)) {
                     continue;
                 }
@@ -65,13 +66,13 @@ public final class RowTypeUsers {
 
     /// Returns whether the column contains values of the type at any depth. The type need not be a
     /// row type.
-    public boolean isUsedBy(Relation.Column column) {
+    public boolean isUsedBy(Column column) {
         return !column.isDropped() && uses(column.type());
     }
 
     /// Returns whether the column contains values of the type within a domain that is an element of
     /// an array or a field of a row.
-    public boolean isUsedByNestedDomain(Relation.Column column) {
+    public boolean isUsedByNestedDomain(Column column) {
         return !column.isDropped() && hasNestedDomain(column.type(), false);
     }
 
@@ -121,8 +122,6 @@ public final class RowTypeUsers {
         var row = type.kind() == TypeKind.COMPOSITE ? ddl.view().relation(type.relation()) : null;
         return row == null
                 ? IntStream.empty()
-                : row.columns().stream()
-                        .filter(field -> !field.isDropped())
-                        .mapToInt(Relation.Column::type);
+                : row.columns().stream().filter(field -> !field.isDropped()).mapToInt(Column::type);
     }
 }

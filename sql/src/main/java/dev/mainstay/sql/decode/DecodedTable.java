@@ -2,6 +2,8 @@ package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
@@ -65,7 +67,7 @@ final class DecodedTable {
         return namespace == null ? "" : namespace.name();
     }
 
-    PgType type(Relation.Column column) {
+    PgType type(Column column) {
         return layout.types().get(column.number() - 1);
     }
 
@@ -77,7 +79,7 @@ final class DecodedTable {
         return isIdentityFull || !identity.isEmpty();
     }
 
-    boolean isIdentity(Relation.Column column) {
+    boolean isIdentity(Column column) {
         return isIdentityFull() || identity.contains(column.number());
     }
 
@@ -85,7 +87,7 @@ final class DecodedTable {
     static List<Integer> uniqueStorages(Relation table) {
         return table.indexes().stream()
                 .filter(index -> index.isAlwaysUnique() && !index.holdsRows())
-                .map(Relation.Index::storage)
+                .map(Index::storage)
                 .toList();
     }
 }

@@ -2,11 +2,11 @@ package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublishedTable;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
@@ -69,7 +69,7 @@ final class PgOutput implements OutputPlugin {
             String name,
             ReplicaIdentityKind identity,
             List<Integer> key,
-            List<Relation.Column> columns,
+            List<Column> columns,
             List<TypeName> types) {}
 
     private record TypeName(int oid, String schema, String name) {}
@@ -198,7 +198,7 @@ final class PgOutput implements OutputPlugin {
     }
 
     /// Returns the name of a column's type, and for a domain that of its base type.
-    private static TypeName typeName(DecodedTable table, Relation.Column column) {
+    private static TypeName typeName(DecodedTable table, Column column) {
         var type = table.type(column);
         while (type.kind() == TypeKind.DOMAIN) {
             type = Objects.requireNonNull(table.catalog.type(type.base()));
@@ -305,10 +305,7 @@ final class PgOutput implements OutputPlugin {
     }
 
     private void value(
-            MessageBuilder message,
-            DecodedTable table,
-            Relation.Column column,
-            @Nullable Object stored) {
+            MessageBuilder message, DecodedTable table, Column column, @Nullable Object stored) {
         var value = LargeValue.resolve(stored);
         if (value == null) {
             message.int8('n');

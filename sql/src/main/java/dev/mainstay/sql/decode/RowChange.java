@@ -1,6 +1,6 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.ValueIdentity;
 import java.util.function.Function;
@@ -77,7 +77,7 @@ final class RowChange {
 
     /// Returns whether an UPDATE has left a large value alone, which is then not sent. A subscriber
     /// needs the values of a key to find the row.
-    boolean isUnchangedLargeValue(Relation.Column column) {
+    boolean isUnchangedLargeValue(Column column) {
         int at = column.number() - 1;
         return after()[at] instanceof LargeValue now
                 && now.reference().length() > SENT_BYTES_MAX

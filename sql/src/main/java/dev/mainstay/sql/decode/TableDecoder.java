@@ -1,6 +1,6 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.decode.ChangedKeys.Space;
 import dev.mainstay.sql.decode.TransactionDecoder.Step;
 import dev.mainstay.sql.error.Interrupts;
@@ -167,16 +167,14 @@ final class TableDecoder {
         }
     }
 
-    private void noteOldValues(
-            ReadView view, Relation.Index index, int number, ChangedKeys.Entry row) {
+    private void noteOldValues(ReadView view, Index index, int number, ChangedKeys.Entry row) {
         var values = isUpdated(row) ? values(view, index, number, row.key(), true) : null;
         if (values != null) {
             keys.put(Space.OLD_VALUES, values, 0, row.key());
         }
     }
 
-    private void noteNewValues(
-            ReadView view, Relation.Index index, int number, ChangedKeys.Entry row) {
+    private void noteNewValues(ReadView view, Index index, int number, ChangedKeys.Entry row) {
         var values =
                 isUpdated(row) ? values(view, index, number, updatedKey(row.key()), false) : null;
         var giver = values == null ? null : keys.value(Space.OLD_VALUES, values);
@@ -190,7 +188,7 @@ final class TableDecoder {
     /// them from colliding. The key holds text, since the index may be for other types than the row
     /// has.
     private byte @Nullable [] values(
-            ReadView view, Relation.Index index, int number, byte[] key, boolean isOld) {
+            ReadView view, Index index, int number, byte[] key, boolean isOld) {
         @Nullable Object[] row =
                 decode(view, key, isOld ? oldValue(view, key) : newValue(view, key), 0);
         var sink = new ByteSink(32).int32(storage).int32(number);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
@@ -17,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rebuiltIndexes the unique indexes on plain columns that the transaction has created,
 ///   dropped or rebuilt. Their entries do not show all changes of the rows
 record TableKeys(
-        DecodedTable identified,
-        List<Integer> changedIndexes,
-        List<Relation.Index> rebuiltIndexes) {
+        DecodedTable identified, List<Integer> changedIndexes, List<Index> rebuiltIndexes) {
 
     /// Returns the keys of a table that the transaction has altered. If the replica identity has
     /// changed, or may have been another one in between, the whole old row is sent, which serves
@@ -56,14 +55,14 @@ record TableKeys(
                 && ReplicaIdentity.columnsOf(table).equals(columns);
     }
 
-    private static boolean has(@Nullable Relation table, Relation.Index index) {
+    private static boolean has(@Nullable Relation table, Index index) {
         return table != null
                 && table.indexes().stream()
                         .anyMatch(one ->
                                 one.storage() == index.storage() && one.oid() == index.oid());
     }
 
-    private static boolean isColumnOf(Relation table, Relation.Part part) {
+    private static boolean isColumnOf(Relation table, Index.Part part) {
         return part.expression() == null
                 && part.column() <= table.columns().size()
                 && !table.column(part.column()).isDropped();

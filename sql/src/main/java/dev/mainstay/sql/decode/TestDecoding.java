@@ -1,6 +1,6 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.row.LargeValue;
@@ -28,7 +28,7 @@ final class TestDecoding implements OutputPlugin {
     private boolean hasBegun;
 
     /// @param label the text before a value, such as ` id[integer]:`
-    private record Field(Relation.Column column, String label) {}
+    private record Field(Column column, String label) {}
 
     TestDecoding(MessageQueue queue, Formats formats, List<PluginOption> options) {
         this.queue = queue;
@@ -177,8 +177,7 @@ final class TestDecoding implements OutputPlugin {
                                 .toList());
     }
 
-    private static String literal(
-            DecodedTable table, Relation.Column column, @Nullable Object[] row) {
+    private static String literal(DecodedTable table, Column column, @Nullable Object[] row) {
         var value = LargeValue.resolve(row[column.number() - 1]);
         if (value == null) {
             return "null";

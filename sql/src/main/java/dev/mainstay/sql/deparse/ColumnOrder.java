@@ -62,7 +62,7 @@ final class ColumnOrder {
         return found;
     }
 
-    private static List<Relation.Column> live(Relation relation) {
+    private static List<dev.mainstay.sql.catalog.Column> live(Relation relation) {
         return relation.columns().stream().filter(column -> !column.isDropped()).toList();
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.PgRecord;
@@ -31,7 +32,7 @@ public final class MeasuredTriggers implements TriggerCalls {
     @Override
     public @Nullable PgRecord call(
             Relation table,
-            Relation.Trigger trigger,
+            Trigger trigger,
             TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
@@ -48,7 +49,7 @@ public final class MeasuredTriggers implements TriggerCalls {
     }
 
     @Override
-    public @Nullable Set<String> fieldsRead(Relation.Trigger trigger) {
+    public @Nullable Set<String> fieldsRead(Trigger trigger) {
         return calls.fieldsRead(trigger);
     }
 

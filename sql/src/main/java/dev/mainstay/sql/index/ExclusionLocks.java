@@ -1,6 +1,6 @@
 package dev.mainstay.sql.index;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -92,7 +92,7 @@ public final class ExclusionLocks {
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
     public record Lock(byte[] key, RowLockMode mode) {}
 
-    public ExclusionLocks(Relation.Index index, IntFunction<PgType> typeOf) {
+    public ExclusionLocks(Index index, IntFunction<PgType> typeOf) {
         var others = new ArrayList<Column>();
         for (int i = 0; i < index.parts().size(); i++) {
             var part = index.parts().get(i);

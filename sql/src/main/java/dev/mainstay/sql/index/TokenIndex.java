@@ -1,6 +1,6 @@
 package dev.mainstay.sql.index;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.index.TokenQuery.Token;
@@ -36,7 +36,7 @@ public final class TokenIndex {
     /// What a condition says about the column at a position.
     public record Term(int position, TokenQuery query) {}
 
-    public TokenIndex(Relation.Index index, IntFunction<PgType> typeOf) {
+    public TokenIndex(Index index, IntFunction<PgType> typeOf) {
         var method = IndexMethod.of(index.method());
         canSearchNulls = method.canSearchNulls();
         for (var part : index.parts()) {

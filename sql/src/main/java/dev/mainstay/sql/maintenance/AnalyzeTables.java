@@ -8,6 +8,8 @@ import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
@@ -144,7 +146,7 @@ public final class AnalyzeTables {
         }
         return tables.stream()
                 .filter(table -> isOn(statement, "full"))
-                .filter(table -> table.indexes().stream().anyMatch(Relation.Index::isComputed))
+                .filter(table -> table.indexes().stream().anyMatch(Index::isComputed))
                 .toList();
     }
 
@@ -283,7 +285,7 @@ public final class AnalyzeTables {
 
     private TableStatistics statistics(Relation table) {
         var columns = table.columns().stream().filter(column -> !column.isDropped()).toList();
-        int[] attributes = columns.stream().mapToInt(Relation.Column::number).toArray();
+        int[] attributes = columns.stream().mapToInt(Column::number).toArray();
         var types = new ArrayList<PgType>(attributes.length);
         var collations = CollationCatalog.of(work.env().catalog());
         columns.forEach(

@@ -2,6 +2,7 @@ package dev.mainstay.sql.maintenance;
 
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.dispatch.CatalogRepair;
@@ -55,7 +56,7 @@ public final class IndexUpgrade {
 
     /// An index with its present entries. A rebuild gives it another storage number.
     private record IndexId(int database, int oid, int storage) {
-        IndexId(CatalogSnapshot catalog, Relation.Index index) {
+        IndexId(CatalogSnapshot catalog, Index index) {
             this(catalog.databaseOid(), index.oid(), index.storage());
         }
     }
@@ -106,7 +107,7 @@ public final class IndexUpgrade {
     }
 
     /// Returns the indexes to drop, and then those to rebuild.
-    private List<Relation.Index> pending(CatalogSnapshot catalog) {
+    private List<Index> pending(CatalogSnapshot catalog) {
         boolean allowsRecords = transactions.store().allows(Feature.ENTRY_RECORDS);
         var found = new ArrayList<>(KeyVersions.outdated(catalog));
         for (var table : catalog.relations()) {
@@ -133,17 +134,17 @@ public final class IndexUpgrade {
         return found;
     }
 
-    private boolean isGivenUp(CatalogSnapshot catalog, Relation.Index index) {
+    private boolean isGivenUp(CatalogSnapshot catalog, Index index) {
         var failure = failures.get(new IndexId(catalog, index));
         return failure != null && failure.isFinal;
     }
 
-    private static boolean isCopy(Relation.Index index) {
+    private static boolean isCopy(Index index) {
         return !index.isValid() && COPY.matcher(index.name()).find();
     }
 
     /// Returns the invalid copies that an interrupted rebuild of an index without records has left.
-    private static List<Relation.Index> leftCopies(Relation table) {
+    private static List<Index> leftCopies(Relation table) {
         return table.indexes().stream()
                 .filter(IndexUpgrade::isCopy)
                 .filter(copy ->
@@ -193,10 +194,7 @@ public final class IndexUpgrade {
 
     /// Returns null if the index is dealt with.
     private @Nullable Failure attempt(
-            CatalogSnapshot catalog,
-            Relation.Index index,
-            @Nullable Failure last,
-            Consumer<String> report) {
+            CatalogSnapshot catalog, Index index, @Nullable Failure last, Consumer<String> report) {
         long begun = System.nanoTime();
         try {
             var error = upgrade(catalog, index, report);
@@ -211,7 +209,7 @@ public final class IndexUpgrade {
     }
 
     /// Puts an error's detail into its message, and the index's name in place of its copy's.
-    private static SqlException describe(String outcome, SqlException error, Relation.Index index) {
+    private static SqlException describe(String outcome, SqlException error, Index index) {
         var message = String.valueOf(error.getMessage());
         var named = error.fields().constraint();
         if (named != null && COPY.matcher(named).find()) {
@@ -221,7 +219,7 @@ public final class IndexUpgrade {
         return error.reworded(outcome + message + (detail == null ? "" : ": " + detail));
     }
 
-    private static String name(CatalogSnapshot catalog, Relation.Index index) {
+    private static String name(CatalogSnapshot catalog, Index index) {
         var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
         var schema = Objects.requireNonNull(catalog.namespace(table.namespace()));
         return SqlQuoting.quote(schema.name(), index.name());
@@ -230,7 +228,7 @@ public final class IndexUpgrade {
     /// Returns the error of a rebuild that has failed for good, else null. Throws an error that a
     /// later attempt may not meet.
     private @Nullable SqlException upgrade(
-            CatalogSnapshot catalog, Relation.Index index, Consumer<String> report) {
+            CatalogSnapshot catalog, Index index, Consumer<String> report) {
         var name = name(catalog, index);
         if (isCopy(index)) {
             drop(catalog, index);
@@ -273,7 +271,7 @@ public final class IndexUpgrade {
                 || (!error.hasChosenCode() && DISTURBANCES.contains(error.code().substring(0, 2)));
     }
 
-    private void drop(CatalogSnapshot catalog, Relation.Index copy) {
+    private void drop(CatalogSnapshot catalog, Index copy) {
         execute(catalog, "0", "DROP INDEX CONCURRENTLY IF EXISTS " + name(catalog, copy));
     }
 

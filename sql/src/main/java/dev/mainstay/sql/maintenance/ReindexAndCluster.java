@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -168,7 +169,7 @@ public final class ReindexAndCluster {
                 .filter(index -> index.name().equals(relation.relname()))
                 .map(index -> table.index(InheritanceTree.ownPart(catalog, table, index.oid())))
                 .filter(Objects::nonNull)
-                .map(Relation.Index::name)
+                .map(Index::name)
                 .findAny()
                 .orElse("");
     }
@@ -233,7 +234,7 @@ public final class ReindexAndCluster {
     }
 
     /// @param name null for the index that the last CLUSTER has marked
-    private Relation.Index clusterIndex(Relation table, @Nullable String name) {
+    private Index clusterIndex(Relation table, @Nullable String name) {
         for (var index : table.indexes()) {
             if (name == null
                     ? index.oid() == table.flags().clusteredIndex()

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -37,7 +38,7 @@ final class ArbiterIndexes {
                 table.indexes().stream()
                         .filter(index -> conflict.indexes().contains(index.oid()))
                         .filter(index -> expressions(index).equals(keys) && isImplied(index, given))
-                        .map(Relation.Index::oid)
+                        .map(Index::oid)
                         .toList();
         if (found.isEmpty()) {
             throw new SqlException(
@@ -48,7 +49,7 @@ final class ArbiterIndexes {
         return found;
     }
 
-    private Set<Expr> expressions(Relation.Index index) {
+    private Set<Expr> expressions(Index index) {
         var expressions = new HashSet<Expr>();
         for (var part : index.parts()) {
             var text = part.expression();
@@ -60,7 +61,7 @@ final class ArbiterIndexes {
         return expressions;
     }
 
-    private boolean isImplied(Relation.Index index, List<Expr> given) {
+    private boolean isImplied(Index index, List<Expr> given) {
         var text = index.predicate();
         return text == null
                 || Simplifier.conjuncts(prepared(context.read(table, text, Oids.BOOL, -1))).stream()

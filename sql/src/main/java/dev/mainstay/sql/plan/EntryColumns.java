@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -21,15 +22,15 @@ public record EntryColumns(List<Column> ofIndex, List<Column> ofRowKey) {
     /// @param attribute the table's column, or 0 if the key holds an expression
     public record Column(int attribute, PgType type, KeyDecoder decoder, boolean isDescending) {}
 
-    public static EntryColumns of(Relation table, Relation.Index index, CatalogView catalog) {
+    public static EntryColumns of(Relation table, Index index, CatalogView catalog) {
         return new EntryColumns(
                 leading(table, index, catalog), leading(table, table.rowIndex(), catalog));
     }
 
     private static List<Column> leading(
-            Relation table, Relation.@Nullable Index index, CatalogView catalog) {
+            Relation table, @Nullable Index index, CatalogView catalog) {
         var columns = new ArrayList<Column>();
-        for (var part : index == null ? List.<Relation.Part>of() : index.parts()) {
+        for (var part : index == null ? List.<Index.Part>of() : index.parts()) {
             var type = base(part.type(), catalog);
             var decoder = KeyDecoder.of(part.collator().applyTo(type), part.keyVersion());
             if (decoder == null) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -86,7 +87,7 @@ final class FastPath {
                 expression, part -> part instanceof Expr.Var column && column.attribute() <= 0);
     }
 
-    private Plan.@Nullable Statement plan(Relation.Index primary) {
+    private Plan.@Nullable Statement plan(Index primary) {
         var equal = new @Nullable IndexCondition[primary.parts().size()];
         var rest = new ArrayList<Expr>();
         for (var condition : Simplifier.conjuncts(query.where)) {
@@ -119,8 +120,7 @@ final class FastPath {
 
     /// Records the value if the condition equates a key column with it by the index's own equality.
     /// Returns whether it did.
-    private static boolean bind(
-            Expr condition, Relation.Index primary, @Nullable IndexCondition[] equal) {
+    private static boolean bind(Expr condition, Index primary, @Nullable IndexCondition[] equal) {
         if (!(condition instanceof Expr.OperatorCall call)
                 || call.kind() != OperatorForm.PLAIN
                 || call.arguments().size() != 2) {
@@ -134,11 +134,7 @@ final class FastPath {
     }
 
     private static boolean bind(
-            int operator,
-            Expr key,
-            Expr value,
-            Relation.Index primary,
-            @Nullable IndexCondition[] equal) {
+            int operator, Expr key, Expr value, Index primary, @Nullable IndexCondition[] equal) {
         if (!(Simplifier.withoutRelabel(key) instanceof Expr.Var column)
                 || !isConstantOrParameter(value)) {
             return false;
@@ -175,7 +171,7 @@ final class FastPath {
                 || (value instanceof Expr.Relabel label && isConstantOrParameter(label.argument()));
     }
 
-    private Plan select(Relation.Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
+    private Plan select(Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
         var results = new ArrayList<Expr>(query.targets.size());
         boolean isPlain = true;
         for (var target : query.targets) {
@@ -191,7 +187,7 @@ final class FastPath {
                 : new Plan.Project(scan, results, ONE);
     }
 
-    private Plan change(Relation.Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
+    private Plan change(Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
         int[] updated = new int[query.targets.size()];
         var values = new ArrayList<Expr>(updated.length);
         for (var target : query.targets) {
@@ -236,7 +232,7 @@ final class FastPath {
                 Recheck.Join.inner(List.of(), condition));
     }
 
-    private Plan scan(Relation.Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
+    private Plan scan(Index primary, List<IndexCondition> keys, @Nullable Expr filter) {
         return new Plan.IndexScan(
                 table,
                 alias,

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 record IndexExpressions(
         BaseTable table,
         Relation relation,
-        Relation.Index index,
+        Index index,
         List<Expr> expressions,
         @Nullable Expr predicate) {
 
-    static IndexExpressions of(BaseTable table, Relation relation, Relation.Index index) {
+    static IndexExpressions of(BaseTable table, Relation relation, Index index) {
         var expressions = new ArrayList<Expr>(index.parts().size());
         for (var part : index.parts()) {
             var text = part.expression();
@@ -105,7 +106,7 @@ record IndexExpressions(
     }
 
     /// Returns whether a column's keys may be out of order: see [KeyVersions].
-    boolean isOutdated(Relation.Part part) {
+    boolean isOutdated(Index.Part part) {
         return KeyVersions.isOutdated(part, table.level.planning.context.catalog());
     }
 
@@ -116,7 +117,7 @@ record IndexExpressions(
     /// Returns the operator family that describes the keys of a column, or 0 if none does. Keys
     /// have the order of the column's own type, even under a class such as `bpchar_ops` on
     /// `varchar`.
-    static int family(QueryLevel level, Relation.Part part) {
+    static int family(QueryLevel level, Index.Part part) {
         int family = OperatorFamilies.family(part);
         var type = level.planning.context.catalog().type(part.type());
         while (type != null && type.kind() == TypeKind.DOMAIN) {
@@ -185,7 +186,7 @@ record IndexExpressions(
     }
 
     private static void add(
-            List<Path.Order> order, JoinGraph graph, Expr expression, Relation.Part part) {
+            List<Path.Order> order, JoinGraph graph, Expr expression, Index.Part part) {
         var canonical = graph.classes.canonical(expression, 0);
         boolean isKnown = graph.level.bits(canonical) == 0;
         if (isKnown

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.function.BuiltInCasts;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -24,7 +24,7 @@ final class IndexMatcher {
     private static final Set<Integer> SUBNET = Set.of(931, 932);
 
     private final IndexExpressions source;
-    private final Relation.Index index;
+    private final Index index;
     private final List<Clause> clauses;
 
     /// What a clause says about an index column. With `isExact` it says nothing more.

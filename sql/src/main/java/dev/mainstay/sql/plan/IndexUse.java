@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param exact conditions that the bounds enforce completely; all others are checked on each row
 /// @param bounding all conditions that the bounds come from
 record IndexUse(
-        Relation.Index index,
+        Index index,
         List<Expr> predicate,
         List<IndexCondition> keys,
         List<IndexCondition> range,

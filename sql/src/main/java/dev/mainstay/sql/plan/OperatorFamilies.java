@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
@@ -108,7 +108,7 @@ final class OperatorFamilies {
 
     /// Returns the family of an index column under its collator, or 0 if this node cannot compute
     /// its keys.
-    static int family(Relation.Part part) {
+    static int family(Index.Part part) {
         return part.collator().isCurrent()
                 ? CollatedOperators.family(
                         family(part.operatorClass(), part.type()), part.collator())

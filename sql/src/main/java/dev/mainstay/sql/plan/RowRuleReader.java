@@ -1,5 +1,7 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -46,19 +48,18 @@ public final class RowRuleReader {
                 : new Plan.RowRules(generated, checks, indexes, List.of());
     }
 
-    private static List<Relation.Constraint> checks(Relation table) {
-        var checks = new ArrayList<Relation.Constraint>();
+    private static List<Constraint> checks(Relation table) {
+        var checks = new ArrayList<Constraint>();
         for (var constraint : table.constraints()) {
             if (constraint.kind() == ConstraintKind.CHECK) {
                 checks.add(constraint);
             }
         }
-        checks.sort(Comparator.comparing(Relation.Constraint::name));
+        checks.sort(Comparator.comparing(Constraint::name));
         return checks;
     }
 
-    private static Plan.@Nullable IndexRule keys(
-            Relation table, Relation.Index index, PlanContext context) {
+    private static Plan.@Nullable IndexRule keys(Relation table, Index index, PlanContext context) {
         var predicate = index.predicate();
         boolean isPlain = predicate == null;
         var parts = new ArrayList<@Nullable Expr>(index.parts().size());

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.index.OperatorClass;
@@ -25,7 +25,7 @@ final class TokenMatcher {
     private static final int BOOL_EQUAL = 91;
 
     private final IndexExpressions source;
-    private final Relation.Index index;
+    private final Index index;
 
     TokenMatcher(IndexExpressions source) {
         this.source = source;
@@ -112,7 +112,7 @@ final class TokenMatcher {
                 isAny);
     }
 
-    private static boolean supports(Relation.Part part, int operator) {
+    private static boolean supports(Index.Part part, int operator) {
         int plain = CollatedOperators.plain(operator);
         return OperatorClass.of(part.operatorClass()).supports(plain)
                 && CollatedOperators.of(plain, part.collator()) == operator

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.policy;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
@@ -56,11 +57,11 @@ public final class VisibleRows {
         return new Expr.Row(
                 column.type(),
                 table.columns().stream().map(VisibleRows::parameter).toList(),
-                table.columns().stream().map(Relation.Column::name).toList(),
+                table.columns().stream().map(Column::name).toList(),
                 0);
     }
 
-    private static Expr parameter(Relation.Column column) {
+    private static Expr parameter(Column column) {
         return column.isDropped()
                 ? new Expr.Const(Oids.VOID, -1, null, 0)
                 : new Expr.Param(column.number(), false, column.type(), column.typmod(), 0);

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.NamedTypes;
@@ -43,7 +43,7 @@ final class RowTypes {
             types.add(type(catalog, column.isDropped() ? Oids.VOID : column.type()));
         }
         return NamedTypes.of(
-                names, types, relation.columns().stream().map(Relation.Column::typmod).toList());
+                names, types, relation.columns().stream().map(Column::typmod).toList());
     }
 
     static NamedTypes of(List<RowColumn> columns) {

@@ -3,7 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.Oids;

@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -120,7 +121,7 @@ final class VariableAllocator {
         return new TypeResolver.Resolved(column.type(), column.typmod());
     }
 
-    private Relation.Column column(List<String> names) {
+    private Column column(List<String> names) {
         if (names.size() < 2) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR, "variable \"" + names.getFirst() + "\" does not exist");

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 
 /// Compares indexes with their tables, for the extension `amcheck`.
@@ -10,5 +11,5 @@ public interface IndexChecks {
     ///
     /// @param isComplete whether to compute each row's entries too, and throw XX001 if one is
     ///   missing
-    void check(Relation table, Relation.Index index, boolean isComplete);
+    void check(Relation table, Index index, boolean isComplete);
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -17,7 +18,7 @@ public interface TableRules {
     Expr overRow(Relation table, String sql);
 
     /// Applies the assignment cast to a column's type, as UPDATE does.
-    Expr assigned(Expr value, Relation.Column column);
+    Expr assigned(Expr value, Column column);
 
     /// Returns a trigger's condition over the old row (input 0) and the new row (input 1). Each
     /// input has the whole row as an extra last column.

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 
 /// The sizes of stored tables and indexes.
@@ -19,7 +20,7 @@ public interface TableSizes {
     long largeValueBytes(Relation table);
 
     /// Returns the size of one index.
-    Size size(Relation relation, Relation.Index index);
+    Size size(Relation relation, Index index);
 
     /// Returns the store's own estimate of a table's size, which is cheap and may miss a few rows.
     long roughBytes(Relation table);

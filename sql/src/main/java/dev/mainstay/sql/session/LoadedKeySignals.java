@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.txn.LoadLocks;
 import dev.mainstay.sql.txn.owner.LoadedKeys;
@@ -37,7 +38,7 @@ public final class LoadedKeySignals {
         }
     }
 
-    private static int storage(Relation table, Relation.Index index) {
+    private static int storage(Relation table, Index index) {
         return index.holdsRows() ? table.storage() : index.storage();
     }
 

@@ -5,6 +5,7 @@ import dev.mainstay.sql.access.TablePolicies;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.error.SqlException;
@@ -37,7 +38,7 @@ public final class TableApplier implements AutoCloseable {
     private final ReplicaWriter writer;
 
     /// The local column for each remote column.
-    private final List<Relation.Column> columns;
+    private final List<Column> columns;
 
     /// The defaults of the columns that the publisher does not send, by position.
     private final Map<Integer, Evaluator> defaults = new TreeMap<>();
@@ -73,9 +74,8 @@ public final class TableApplier implements AutoCloseable {
     }
 
     /// Returns the table's columns with these names. Fails if one is missing or generated.
-    public static List<Relation.Column> localColumns(
-            Relation table, String shownName, List<String> names) {
-        var found = new ArrayList<Relation.Column>();
+    public static List<Column> localColumns(Relation table, String shownName, List<String> names) {
+        var found = new ArrayList<Column>();
         var missing = new ArrayList<String>();
         for (var name : names) {
             var column = table.column(name);

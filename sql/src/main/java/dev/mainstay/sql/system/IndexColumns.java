@@ -1,8 +1,8 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.analyze.ResultColumnNames;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Index;
 import java.util.ArrayList;
 import java.util.List;
 

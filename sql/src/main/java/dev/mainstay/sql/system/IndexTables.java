@@ -1,10 +1,10 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.ConstraintKind;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.partition.PartitionMap;
@@ -74,7 +75,7 @@ public final class InheritanceTables {
         var map = PartitionMap.of(table, request.catalog());
         var expressions =
                 parts.stream()
-                        .map(Relation.Part::expression)
+                        .map(Index.Part::expression)
                         .filter(Objects::nonNull)
                         .collect(Collectors.joining(", "));
         request.add(
@@ -86,7 +87,7 @@ public final class InheritanceTables {
                                 map.defaultPosition() == PartitionMap.NONE
                                         ? 0
                                         : map.partitions().get(map.defaultPosition()).oid())
-                        .int2Vector(parts.stream().map(Relation.Part::column).toList())
+                        .int2Vector(parts.stream().map(Index.Part::column).toList())
                         .oidVector(
                                 parts.stream()
                                         .map(part ->
@@ -94,7 +95,7 @@ public final class InheritanceTables {
                                                         ? hashClass(part.operatorClass())
                                                         : part.operatorClass())
                                         .toList())
-                        .oidVector(parts.stream().map(Relation.Part::collation).toList())
+                        .oidVector(parts.stream().map(Index.Part::collation).toList())
                         .text(expressions.isEmpty() ? null : expressions));
     }
 

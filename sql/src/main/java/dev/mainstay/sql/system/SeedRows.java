@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -116,7 +117,7 @@ final class SeedRows implements SystemScan.Table {
         }
     }
 
-    private @Nullable Object value(Seed.Row source, Relation.Column column) {
+    private @Nullable Object value(Seed.Row source, Column column) {
         if (!source.has(column.name())) {
             return constants.get(column.name());
         }

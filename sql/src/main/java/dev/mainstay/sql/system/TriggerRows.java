@@ -1,7 +1,7 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.type.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

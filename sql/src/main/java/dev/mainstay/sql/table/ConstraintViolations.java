@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -37,7 +40,7 @@ final class ConstraintViolations {
         this.execution = execution;
     }
 
-    SqlException notNull(Relation.Column column, @Nullable Object[] row) {
+    SqlException notNull(Column column, @Nullable Object[] row) {
         return new SqlException(
                         SqlState.NOT_NULL_VIOLATION,
                         "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
@@ -47,7 +50,7 @@ final class ConstraintViolations {
     }
 
     /// Returns the error for NULLs that ALTER TABLE finds in existing rows.
-    SqlException hasNulls(Relation.Column column) {
+    SqlException hasNulls(Column column) {
         return new SqlException(
                         SqlState.NOT_NULL_VIOLATION,
                         "column \"%s\" of relation \"%s\" contains null values"
@@ -55,7 +58,7 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), column.name(), null, null);
     }
 
-    SqlException check(Relation.Constraint constraint, @Nullable Object[] row) {
+    SqlException check(Constraint constraint, @Nullable Object[] row) {
         return new SqlException(
                         SqlState.CHECK_VIOLATION,
                         "new row for relation \"%s\" violates check constraint \"%s\""
@@ -142,32 +145,32 @@ final class ConstraintViolations {
                 .about(schema(), partitioned.name(), null, null, null);
     }
 
-    SqlException duplicate(Relation.Index index, @Nullable Object[] values) {
+    SqlException duplicate(Index index, @Nullable Object[] values) {
         return new SqlException(
                         SqlState.UNIQUE_VIOLATION,
                         "duplicate key value violates unique constraint \"%s\""
                                 .formatted(index.name()))
                 .withDetail(
-                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                        mayShow(index.parts().stream().map(Index.Part::column).toList())
                                 ? "Key %s already exists.".formatted(key(index, values))
                                 : null)
                 .about(schema(), table.name(), null, null, index.name());
     }
 
     /// Returns the error for a duplicate that is found while a unique index is built.
-    SqlException duplicateInBuild(Relation.Index index, @Nullable Object[] values) {
+    SqlException duplicateInBuild(Index index, @Nullable Object[] values) {
         return new SqlException(
                         SqlState.UNIQUE_VIOLATION,
                         "could not create unique index \"%s\"".formatted(index.name()))
                 .withDetail(
-                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                        mayShow(index.parts().stream().map(Index.Part::column).toList())
                                 ? "Key %s is duplicated.".formatted(key(index, values))
                                 : "Duplicate keys exist.")
                 .about(schema(), table.name(), null, null, index.name());
     }
 
     /// Returns the error for a deferrable constraint that ON CONFLICT would use as an arbiter.
-    SqlException noArbiter(Relation.Index index) {
+    SqlException noArbiter(Index index) {
         return new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "ON CONFLICT does not support deferrable unique constraints/exclusion"
@@ -179,10 +182,7 @@ final class ConstraintViolations {
     ///
     /// @param isInBuild whether both rows are older than the constraint
     SqlException excluded(
-            Relation.Index index,
-            @Nullable Object[] values,
-            @Nullable Object[] others,
-            boolean isInBuild) {
+            Index index, @Nullable Object[] values, @Nullable Object[] others, boolean isInBuild) {
         var message =
                 isInBuild
                         ? "could not create exclusion constraint \""
@@ -190,7 +190,7 @@ final class ConstraintViolations {
         var other = isInBuild ? "key" : "existing key";
         return new SqlException(SqlState.EXCLUSION_VIOLATION, message + index.name() + "\"")
                 .withDetail(
-                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                        mayShow(index.parts().stream().map(Index.Part::column).toList())
                                 ? "Key %s conflicts with %s %s."
                                         .formatted(key(index, values), other, key(index, others))
                                 : isInBuild
@@ -200,12 +200,12 @@ final class ConstraintViolations {
     }
 
     /// Formats an index key as `(a, b)=(1, 2)`.
-    private String key(Relation.Index index, @Nullable Object[] values) {
+    private String key(Index index, @Nullable Object[] values) {
         return key(table, index.parts(), values, "=");
     }
 
     private String key(
-            Relation owner, List<Relation.Part> parts, @Nullable Object[] values, String equals) {
+            Relation owner, List<Index.Part> parts, @Nullable Object[] values, String equals) {
         var names = new ArrayList<String>();
         var types = new ArrayList<PgType>();
         for (var part : parts) {

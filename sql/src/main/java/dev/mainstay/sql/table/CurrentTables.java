@@ -1,8 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.lock.LockWait;

@@ -1,7 +1,8 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -46,12 +47,12 @@ final class DeferrableKeys {
         }
     }
 
-    static Constraint constraint(Relation table, Relation.Index index) {
+    static Constraint constraint(Relation table, Index index) {
         return Objects.requireNonNull(findConstraint(table, index), index.name());
     }
 
     /// Returns the constraint that an index enforces, or null.
-    static @Nullable Constraint findConstraint(Relation table, Relation.Index index) {
+    static @Nullable Constraint findConstraint(Relation table, Index index) {
         for (var constraint : table.constraints()) {
             if (constraint.kind() != ConstraintKind.FOREIGN_KEY
                     && constraint.index() == index.oid()) {

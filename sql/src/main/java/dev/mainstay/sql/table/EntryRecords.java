@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -43,12 +43,12 @@ public final class EntryRecords {
         static final Listed NONE = new Listed(List.of(), -1, 0);
     }
 
-    EntryRecords(Relation.Index index) {
+    EntryRecords(Index index) {
         storage = index.storage();
     }
 
     /// Returns the exclusive end of an index's entries, which is the start of its records.
-    static byte[] endOfEntries(Relation.Index index) {
+    static byte[] endOfEntries(Index index) {
         return TableLayout.begin(new KeyBuilder(), index.storage()).int1(MARKER).toByteArray();
     }
 

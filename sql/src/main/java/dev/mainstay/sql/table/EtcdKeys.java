@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.type.PgType;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// itself.
 final class EtcdKeys extends IndexKeys {
 
-    EtcdKeys(Relation.Index index, IntFunction<PgType> typeOf) {
+    EtcdKeys(Index index, IntFunction<PgType> typeOf) {
         super(index, EtcdRows.STORAGE, typeOf);
     }
 

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
@@ -35,7 +35,7 @@ final class ExclusionCheck implements IndexWriter {
 
     private final TableLayout layout;
     private final IndexEntryBuilder builder;
-    private final Relation.Index index;
+    private final Index index;
     private final Execution execution;
     private final Transaction transaction;
     private final KeyRechecks queue;
@@ -88,15 +88,15 @@ final class ExclusionCheck implements IndexWriter {
     }
 
     /// May also accept the copy of a similar constraint, which only adds rows to compare.
-    private boolean isCopy(Relation.Index other) {
+    private boolean isCopy(Index other) {
         return !other.isValid()
                 && other.hasRecords()
                 && other.exclusionOperators().equals(index.exclusionOperators())
                 && types(other).equals(types(index));
     }
 
-    private static List<Integer> types(Relation.Index index) {
-        return index.parts().stream().map(Relation.Part::type).toList();
+    private static List<Integer> types(Index index) {
+        return index.parts().stream().map(Index.Part::type).toList();
     }
 
     /// Returns a row's values in the index, or null if the row can conflict with no other.
@@ -253,10 +253,7 @@ final class ExclusionCheck implements IndexWriter {
     }
 
     private @Nullable Conflict find(
-            Relation.Index searched,
-            TokenQuery query,
-            byte @Nullable [] own,
-            @Nullable Object[] values) {
+            Index searched, TokenQuery query, byte @Nullable [] own, @Nullable Object[] values) {
         try (var rows =
                 new FoundRows(
                         layout, searched, query, transaction::scanNewest, false, transaction)) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
@@ -52,7 +53,7 @@ public final class ExpressionSampler {
 
     /// @param positions the ascending positions of the expressions among `columns`
     private TableStatistics.OfIndex statistics(
-            Relation.Index index, List<EntryColumns.Column> columns, int[] positions) {
+            Index index, List<EntryColumns.Column> columns, int[] positions) {
         var types =
                 IntStream.of(positions)
                         .mapToObj(
@@ -82,7 +83,7 @@ public final class ExpressionSampler {
     }
 
     /// Passes keys of the index to `add`, and returns the number of all its entries.
-    private long read(Relation.Index index, Consumer<byte[]> add) {
+    private long read(Index index, Consumer<byte[]> add) {
         var from = TableLayout.prefix(index.storage());
         var to = EntryRecords.endOfEntries(index);
         if (isSampled) {

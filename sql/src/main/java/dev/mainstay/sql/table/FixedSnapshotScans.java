@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -25,8 +26,7 @@ final class FixedSnapshotScans {
     private FixedSnapshotScans() {}
 
     /// Under SERIALIZABLE, makes the commit depend on the storage that a scan reads.
-    static void expectStorage(
-            Relation table, Relation.@Nullable Index index, Transaction transaction) {
+    static void expectStorage(Relation table, @Nullable Index index, Transaction transaction) {
         if (transaction.isolation() == Isolation.SERIALIZABLE && !transaction.isReadOnly()) {
             expect(table, table.storage(), transaction);
             if (index != null && !index.holdsRows() && index.storage() != 0) {

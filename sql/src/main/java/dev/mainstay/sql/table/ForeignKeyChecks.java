@@ -3,9 +3,10 @@ package dev.mainstay.sql.table;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -328,7 +329,7 @@ final class ForeignKeyChecks {
         return children.exist(new Reference(requireNonNull(now), constraint), values);
     }
 
-    static Relation.ForeignKey foreign(Reference reference) {
+    static Constraint.ForeignKey foreign(Reference reference) {
         var foreign = reference.constraint.foreign();
         if (foreign == null) {
             throw new AssertionError("no foreign key: " + reference.constraint.name());
@@ -410,8 +411,7 @@ final class ForeignKeyChecks {
     }
 
     /// Queues an AFTER trigger for the end of the statement, or for the commit if it is deferred.
-    void queueTrigger(
-            Relation table, Relation.Trigger trigger, Action call, @Nullable Object[] arguments) {
+    void queueTrigger(Relation table, Trigger trigger, Action call, @Nullable Object[] arguments) {
         boolean isDeferred =
                 trigger.isDeferrable()
                         && execution

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
@@ -19,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
 
     /// Returns the index that begins with the most columns of the key, in any order, or null.
-    static @Nullable ForeignKeyIndex find(
-            TableLayout layout, Relation.Constraint key, Execution execution) {
+    static @Nullable ForeignKeyIndex find(TableLayout layout, Constraint key, Execution execution) {
         var columns = key.columns();
         var collators = collators(key, execution);
         ForeignKeyIndex best = null;
@@ -66,11 +67,11 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
 
     /// Returns, for each column of a foreign key, the collator by which the parent's index compares
     /// it.
-    static List<Collator> collators(Relation.Constraint key, Execution execution) {
+    static List<Collator> collators(Constraint key, Execution execution) {
         var foreign = Objects.requireNonNull(key.foreign());
         var parent = execution.catalog().relation(foreign.table());
         var index = parent == null ? null : parent.index(key.index());
-        var parts = index == null ? List.<Relation.Part>of() : index.parts();
+        var parts = index == null ? List.<Index.Part>of() : index.parts();
         var collators = new ArrayList<>(Collections.nCopies(foreign.columns().size(), Collator.C));
         for (var part : parts) {
             // All deterministic collators have the same equality.
@@ -83,7 +84,7 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
 
     /// Returns whether a key column's entries are equal exactly if the parent finds their values
     /// equal.
-    private static boolean hasEquality(Relation table, Relation.Part part, Collator parent) {
+    private static boolean hasEquality(Relation table, Index.Part part, Collator parent) {
         var own = part.collator();
         return part.type() == table.column(part.column()).type()
                 && own.isCurrent()
@@ -92,7 +93,7 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
 
     /// A partial index has all children if it leaves out only the NULLs of a key column.
     private static boolean hasAllChildren(
-            Relation table, Relation.Index index, List<Integer> columns, Execution execution) {
+            Relation table, Index index, List<Integer> columns, Execution execution) {
         if (index.predicate() == null) {
             return true;
         }

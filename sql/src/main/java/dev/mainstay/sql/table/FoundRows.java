@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.index.TokenBytes;
 import dev.mainstay.sql.index.TokenQuery;
 import dev.mainstay.sql.index.TokenSearch;
@@ -23,7 +23,7 @@ final class FoundRows implements AutoCloseable {
     /// @param isTracked whether the scanned ranges join the read set
     FoundRows(
             TableLayout layout,
-            Relation.Index index,
+            Index index,
             TokenQuery query,
             BiFunction<byte[], byte[], KeyCursor> scan,
             boolean isTracked,

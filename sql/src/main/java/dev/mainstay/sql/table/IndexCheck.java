@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -20,7 +21,7 @@ final class IndexCheck {
 
     private final ScanSource source;
     private final Relation table;
-    private final Relation.Index index;
+    private final Index index;
     private final Execution execution;
     private final IndexEntryBuilder builder;
     private final @Nullable EntryRecords records;
@@ -28,7 +29,7 @@ final class IndexCheck {
     /// The number of the index's keys for which a row accounts.
     private long accounted;
 
-    IndexCheck(ScanSource source, Relation.Index index, Execution execution) {
+    IndexCheck(ScanSource source, Index index, Execution execution) {
         this.source = source;
         this.index = index;
         this.execution = execution;

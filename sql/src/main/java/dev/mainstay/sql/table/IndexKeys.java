@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -42,16 +42,16 @@ public class IndexKeys {
 
     private static final IndexRange NON_NULL = new IndexRange(new byte[] {1}, new byte[] {2});
 
-    private final Relation.Index index;
+    private final Index index;
     private final int storage;
     private final List<KeyEncoder> forms = new ArrayList<>();
     private final @Nullable TokenIndex tokens;
 
-    IndexKeys(Relation.Index index, int storage, IntFunction<PgType> typeOf) {
+    IndexKeys(Index index, int storage, IntFunction<PgType> typeOf) {
         this.index = index;
         this.storage = storage;
         tokens = index.isBtree() ? null : new TokenIndex(index, typeOf);
-        for (var part : tokens == null ? index.parts() : List.<Relation.Part>of()) {
+        for (var part : tokens == null ? index.parts() : List.<Index.Part>of()) {
             var type = typeOf.apply(part.type());
             while (type.kind() == TypeKind.DOMAIN) {
                 type = typeOf.apply(type.base());
@@ -75,7 +75,7 @@ public class IndexKeys {
                 .withHint("Run the same version on all nodes, and then REINDEX the database.");
     }
 
-    public Relation.Index index() {
+    public Index index() {
         return index;
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
@@ -85,7 +86,7 @@ public final class IndexValidation implements AutoCloseable {
 
     /// Finds wrong entries and corrects some in the context's transaction. If the transaction does
     /// not commit, the next call corrects the same ones.
-    public void repairSome(TableRewrite.Context context, Relation table, Relation.Index index) {
+    public void repairSome(TableRewrite.Context context, Relation table, Index index) {
         var env = context.env();
         var memory = StatementMemory.of(String.valueOf(env.setting("work_mem")));
         var tables = new StoredTables(transactions);
@@ -197,7 +198,7 @@ public final class IndexValidation implements AutoCloseable {
 
         private long knownBytes;
 
-        Scans(Relation table, Relation.Index index, byte[] descriptor) {
+        Scans(Relation table, Index index, byte[] descriptor) {
             storage = table.storage();
             oldRows = scan(built, storage);
             newRows = scan(now, storage);

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -31,7 +31,7 @@ final class InvalidIndex implements IndexWriter {
 
     private final TableLayout layout;
     private final IndexEntryBuilder builder;
-    private final Relation.Index index;
+    private final Index index;
     private final StoredEntries stored;
     private final Transaction transaction;
     private final ConstraintViolations violations;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -53,7 +54,7 @@ final class KeyAssignments {
         }
     }
 
-    private static void checkAssignable(Relation.Column column) {
+    private static void checkAssignable(Column column) {
         if (column.identity() == IdentityKind.ALWAYS) {
             throw new SqlException(
                             SqlState.GENERATED_ALWAYS,

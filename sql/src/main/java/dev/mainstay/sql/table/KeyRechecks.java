@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.table.EventQueue.Action;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.LargeValue;
@@ -62,7 +62,7 @@ final class LargeValueWriter implements LargeValueSink {
     }
 
     /// Reads the old value only for a generated column, which each UPDATE computes again.
-    private static boolean isSame(Relation.Column column, LargeValue old, @Nullable Object now) {
+    private static boolean isSame(Column column, LargeValue old, @Nullable Object now) {
         return (old.isRead() || column.isGenerated()) && ValueIdentity.isSame(old.value(), now);
     }
 

@@ -1,9 +1,10 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -295,7 +296,7 @@ final class ParentCheck {
     }
 
     /// Returns whether an index was built after a fixed snapshot, which then lacks its entries.
-    private boolean isAfterSnapshot(Relation parent, Relation.Index index) {
+    private boolean isAfterSnapshot(Relation parent, Index index) {
         if (execution.transaction().isolation() == Isolation.READ_COMMITTED) {
             return false;
         }
@@ -380,8 +381,8 @@ final class ParentCheck {
     /// no parent can have them.
     private @Nullable Object @Nullable [] toParentKey(
             Constraint constraint,
-            Relation.ForeignKey foreign,
-            Relation.Index index,
+            Constraint.ForeignKey foreign,
+            Index index,
             TableLayout child,
             TableLayout parent,
             @Nullable Object[] values) {

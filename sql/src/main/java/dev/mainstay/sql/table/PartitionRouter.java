@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
@@ -62,7 +63,7 @@ final class PartitionRouter {
                 });
     }
 
-    private Evaluator compile(Relation partitioned, Relation.Part part) {
+    private Evaluator compile(Relation partitioned, Index.Part part) {
         var text = part.expression();
         if (text != null) {
             return LargeValues.compile(

@@ -1,9 +1,10 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -81,8 +82,7 @@ final class PartitionedKeys {
     /// there is none. A unique index has all columns of the partition keys, so the key decides.
     ///
     /// @param key the values for the parts of `index`
-    @Nullable Relation referenced(
-            TableLayout parent, Relation.Index index, @Nullable Object[] key) {
+    @Nullable Relation referenced(TableLayout parent, Index index, @Nullable Object[] key) {
         @Nullable Object[] row = new @Nullable Object[parent.table().columns().size()];
         for (int i = 0; i < key.length; i++) {
             row[index.parts().get(i).column() - 1] = key[i];

@@ -2,7 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.plan.TableSample;
@@ -88,7 +88,7 @@ public final class RowSampler {
             ReplicatedStore store,
             ReadView view,
             TableLayout layout,
-            Function<Relation.Column, Collator> collators,
+            Function<Column, Collator> collators,
             long now,
             int wholeMax,
             int probes) {
@@ -96,7 +96,7 @@ public final class RowSampler {
         int[] attributes =
                 table.columns().stream()
                         .filter(c -> !c.isDropped())
-                        .mapToInt(Relation.Column::number)
+                        .mapToInt(Column::number)
                         .toArray();
         var types =
                 Arrays.stream(attributes)

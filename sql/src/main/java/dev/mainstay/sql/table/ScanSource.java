@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogHistory;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
@@ -63,7 +64,7 @@ final class ScanSource {
     ///
     /// @param index the index that the scan reads, or null
     static ScanSource ofSnapshot(
-            TableLayout layout, Relation.@Nullable Index index, Transaction transaction) {
+            TableLayout layout, @Nullable Index index, Transaction transaction) {
         var source = ofPresent(layout, transaction);
         var table = layout.table();
         if (table.session() == 0) {
@@ -86,10 +87,7 @@ final class ScanSource {
 
     /// @param index the index that the scan reads, or null
     static ScanSource ofPast(
-            Relation table,
-            Relation.@Nullable Index index,
-            Execution execution,
-            CatalogHistory catalogs) {
+            Relation table, @Nullable Index index, Execution execution, CatalogHistory catalogs) {
         var past = state(PastTable.revision(table, execution.catalog()), execution);
         var layout = new TableLayout(table, execution::type);
         if (past.isPurged(layout.rowPrefix())

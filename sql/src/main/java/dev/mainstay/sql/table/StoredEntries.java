@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
@@ -17,7 +17,7 @@ final class StoredEntries {
 
     private final TableLayout layout;
     private final IndexEntryBuilder builder;
-    private final Relation.Index index;
+    private final Index index;
     private final Transaction transaction;
     private final @Nullable EntryRecords records;
 

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -143,7 +145,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void fill(Context context, Relation table, Relation.Index index) {
+    public void fill(Context context, Relation table, Index index) {
         // Index expressions may call functions of the table's owner.
         context.env()
                 .session()
@@ -156,7 +158,7 @@ public final class StoredRewrite implements TableRewrite {
         }
     }
 
-    private void build(Context context, Relation table, Relation.Index index) {
+    private void build(Context context, Relation table, Index index) {
         try (var execution = execution(context)) {
             var layout = tables.layout(table, execution);
             var rules = context.env().engine().tableRules().of(table);
@@ -188,7 +190,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void checkExclusion(Context context, Relation table, Relation.Index index) {
+    public void checkExclusion(Context context, Relation table, Index index) {
         try (var execution = execution(context)) {
             var rules = context.env().engine().tableRules().of(table);
             var keys = new IndexKeys(index, index.storage(), execution::type);
@@ -214,7 +216,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public boolean hasRowsInPlace(Context context, Relation table, Relation.Index primary) {
+    public boolean hasRowsInPlace(Context context, Relation table, Index primary) {
         try (var execution = execution(context)) {
             var rules = context.env().engine().tableRules().of(table);
             var keys = new IndexKeys(primary, table.storage(), execution::type);
@@ -236,7 +238,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void check(Context context, Relation table, Relation.Constraint constraint) {
+    public void check(Context context, Relation table, Constraint constraint) {
         if (table.isPartitioned()) {
             return;
         }
@@ -304,7 +306,7 @@ public final class StoredRewrite implements TableRewrite {
         return found;
     }
 
-    private void checkParents(Relation table, Relation.Constraint constraint, Execution execution) {
+    private void checkParents(Relation table, Constraint constraint, Execution execution) {
         var layout = tables.layout(table, execution);
         var parents = new ParentCheck(execution, tables.foreignKeys(execution), false);
         int referred = Objects.requireNonNull(constraint.foreign()).table();
@@ -333,7 +335,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void checkUnreferenced(Context context, Relation table, Relation.Constraint key) {
+    public void checkUnreferenced(Context context, Relation table, Constraint key) {
         try (var execution = execution(context)) {
             var keys = tables.foreignKeys(execution);
             var parents = new ParentCheck(execution, keys, false);

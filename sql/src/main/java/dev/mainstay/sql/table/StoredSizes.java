@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.row.LargeValue;
@@ -44,7 +45,7 @@ public final class StoredSizes implements TableSizes {
 
     /// A primary key has no entries of its own, so it reports the table's size.
     @Override
-    public Size size(Relation relation, Relation.Index index) {
+    public Size size(Relation relation, Index index) {
         return size(relation.oid(), index.holdsRows() ? relation.storage() : index.storage());
     }
 

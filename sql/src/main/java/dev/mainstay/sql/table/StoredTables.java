@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogHistory;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
@@ -168,8 +169,7 @@ public final class StoredTables implements TableAccess {
         };
     }
 
-    private ScanSource beginScan(
-            Relation table, Relation.@Nullable Index index, Execution execution) {
+    private ScanSource beginScan(Relation table, @Nullable Index index, Execution execution) {
         boolean isPast = PastTable.revision(table, execution.catalog()) != 0;
         if (!table.isPopulated()) {
             throw new SqlException(

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.query.Expr;
@@ -23,25 +25,25 @@ public interface TableRewrite {
     /// Builds the entries of a new index. Throws 23505 `could not create unique index "…"` for
     /// duplicates. An index that is not valid yet is built from the statement's snapshot, since the
     /// table's writers go on.
-    void fill(Context context, Relation table, Relation.Index index);
+    void fill(Context context, Relation table, Index index);
 
     /// Throws 23P01 if two rows violate an exclusion constraint. The table's writers may go on.
     ///
     /// @param index the constraint's index or its copy, with an entry for every row
-    void checkExclusion(Context context, Relation table, Relation.Index index);
+    void checkExclusion(Context context, Relation table, Index index);
 
     /// Returns whether every row is stored under the key that it has in a version of the table's
     /// primary index.
-    boolean hasRowsInPlace(Context context, Relation table, Relation.Index primary);
+    boolean hasRowsInPlace(Context context, Relation table, Index primary);
 
     /// Validates all rows against a CHECK constraint (23514) or a foreign key (23503).
-    void check(Context context, Relation table, Relation.Constraint constraint);
+    void check(Context context, Relation table, Constraint constraint);
 
     /// Returns whether all rows of a partition lie within its bound and those of its ancestors.
     boolean fitsBounds(Context context, Relation partition);
 
     /// Throws 23503 if a row of the table refers by this key to a row of the key's partition.
-    void checkUnreferenced(Context context, Relation table, Relation.Constraint key);
+    void checkUnreferenced(Context context, Relation table, Constraint key);
 
     /// Throws 23502 if one of the columns contains a NULL.
     void checkNotNull(Context context, Relation table, List<Integer> columns);

@@ -2,7 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;

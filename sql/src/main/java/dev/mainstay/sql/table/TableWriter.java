@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -48,7 +48,7 @@ final class TableWriter {
     private final TableCounts.Counts counts;
     private final AtomicLong inserted;
 
-    private record Check(Relation.Constraint constraint, Evaluator condition) {}
+    private record Check(Constraint constraint, Evaluator condition) {}
 
     TableWriter(
             TableLayout layout,

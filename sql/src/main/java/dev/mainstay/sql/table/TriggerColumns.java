@@ -1,7 +1,8 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.query.Expr;
 import java.util.BitSet;
@@ -41,7 +42,7 @@ final class TriggerColumns implements IntPredicate {
         var found = new BitSet();
         // The function of a deferred trigger may be replaced before it runs.
         var names = trigger.isDeferrable() ? null : calls.fieldsRead(trigger);
-        var columns = table.columns().stream().map(Relation.Column::name).toList();
+        var columns = table.columns().stream().map(Column::name).toList();
         // A name that is no column may be a function of the whole row.
         boolean isWhole = names == null || !columns.containsAll(names) || isInCondition(count);
         for (int i = 0; i < count; i++) {

@@ -71,7 +71,7 @@ class PublishedTableTest {
     @Test
     void columnLists_mustAgree() {
         assertThat(published("narrow").columns())
-                .extracting(Relation.Column::name)
+                .extracting(Column::name)
                 .containsExactly("id", "total");
         assertThatThrownBy(() -> find("narrow", "small"))
                 .hasMessageContaining("different column lists for table \"public.orders\"");

@@ -3,6 +3,7 @@ package dev.mainstay.sql.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SampleCatalog;
 import dev.mainstay.sql.catalog.SampleEnv;
@@ -61,7 +62,7 @@ class SystemCatalogTest {
         return found;
     }
 
-    private String text(Relation.Column column, @Nullable Object value) {
+    private String text(Column column, @Nullable Object value) {
         var type = Objects.requireNonNull(env.catalog().type(column.type()));
         return value == null ? "-" : type.codec().format(value, Formats.DEFAULT);
     }
@@ -69,7 +70,7 @@ class SystemCatalogTest {
     @Test
     void everyRow_hasTheTypesOfItsColumns() {
         for (var relation : env.catalog().relations()) {
-            var names = relation.columns().stream().map(Relation.Column::name).toList();
+            var names = relation.columns().stream().map(Column::name).toList();
             if (relation.namespace() == 11 && !OF_THE_CLUSTER.contains(relation.name())) {
                 assertThatCode(() -> rows(relation.name(), Map.of(), names.toArray(String[]::new)))
                         .as(relation.name())

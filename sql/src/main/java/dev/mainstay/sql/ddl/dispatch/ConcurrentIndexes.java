@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -107,7 +108,7 @@ public final class ConcurrentIndexes {
     ///
     /// @param name the only index to rebuild; null for all
     public void reindex(int oid, @Nullable String name) {
-        var indexes = new ArrayList<Relation.Index>();
+        var indexes = new ArrayList<Index>();
         phases.run(() -> {
             var table = context.get().env().catalog().relation(oid);
             indexes.clear();
@@ -183,7 +184,7 @@ public final class ConcurrentIndexes {
         return storeCopy(table, index, ddl);
     }
 
-    private static int storeCopy(Relation table, Relation.Index index, DdlStatement ddl) {
+    private static int storeCopy(Relation table, Index index, DdlStatement ddl) {
         int copyOid = ddl.newOid();
         var copy = new IndexDraft(IndexDraft.updated(index, ddl));
         copy.name = freeName(ddl, table, index, "ccnew");
@@ -204,15 +205,14 @@ public final class ConcurrentIndexes {
         return copyOid;
     }
 
-    private static String freeName(
-            DdlStatement ddl, Relation table, Relation.Index index, String label) {
+    private static String freeName(DdlStatement ddl, Relation table, Index index, String label) {
         return new GeneratedNames(ddl)
                 .relation(index.name(), null, label, table.namespace(), false);
     }
 
     /// Gives the original index the new entries, and the copy the old ones. So the original keeps
     /// its oid, and with it its constraint and its comment.
-    private static void swap(DdlStatement ddl, Relation table, Relation.Index copy, int oid) {
+    private static void swap(DdlStatement ddl, Relation table, Index copy, int oid) {
         var original = table.index(oid);
         if (original == null) {
             throw IndexPhases.disturbed();

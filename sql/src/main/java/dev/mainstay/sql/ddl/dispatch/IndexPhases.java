@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.dispatch;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlRunner;
@@ -34,7 +35,7 @@ final class IndexPhases {
 
     /// The work of one phase.
     interface Step {
-        void run(DdlStatement ddl, Relation table, Relation.Index index);
+        void run(DdlStatement ddl, Relation table, Index index);
     }
 
     private final Phases phases;
@@ -45,9 +46,9 @@ final class IndexPhases {
     private int indexOid;
 
     /// The index as the last committed phase has left it, and as the running phase leaves it.
-    private Relation.@Nullable Index committed;
+    private @Nullable Index committed;
 
-    private Relation.@Nullable Index written;
+    private @Nullable Index written;
 
     /// Not null between the build and the end of the validation.
     private @Nullable IndexValidation validation;
@@ -195,7 +196,7 @@ final class IndexPhases {
         });
     }
 
-    private void fill(DdlStatement ddl, Relation table, Relation.Index empty) {
+    private void fill(DdlStatement ddl, Relation table, Index empty) {
         endValidation();
         // Under a new storage number the entries are private until the commit.
         var changed =

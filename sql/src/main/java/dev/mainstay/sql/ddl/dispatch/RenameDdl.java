@@ -13,6 +13,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
@@ -162,7 +163,7 @@ final class RenameDdl {
         texts.finish();
     }
 
-    private void renameIndex(Relation table, Relation.Index index, String name) {
+    private void renameIndex(Relation table, Index index, String name) {
         var draft = new RelationDraft(table);
         draft.indexes.replaceAll(
                 known -> known.oid() == index.oid() ? IndexDraft.named(known, name) : known);

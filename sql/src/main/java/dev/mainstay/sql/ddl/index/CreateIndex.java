@@ -7,9 +7,10 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableStmt.IndexStmt;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -284,7 +285,7 @@ public final class CreateIndex {
         return name;
     }
 
-    private static Relation.Column column(RelationDraft table, String name) {
+    private static Column column(RelationDraft table, String name) {
         var column = table.column(name);
         if (column == null) {
             SystemColumnNames.checkNoIndex(name);

@@ -2,7 +2,7 @@ package dev.mainstay.sql.ddl.index;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.ast.TableElement;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -32,7 +32,7 @@ public final class ExclusionDdl {
     }
 
     /// Adds the constraint. Returns its index, which the caller must fill if the table has rows.
-    public Relation.Index add(RelationDraft table, TableElement.Constraint constraint) {
+    public Index add(RelationDraft table, TableElement.Constraint constraint) {
         var elements =
                 constraint.exclusions().stream().map(TableElement.Exclusion::element).toList();
         for (var element : elements) {
@@ -79,15 +79,14 @@ public final class ExclusionDdl {
         var made = index.build();
         table.add(made);
         var added = new ConstraintDraft(ddl.newOid(), made.name(), ConstraintKind.EXCLUSION);
-        added.columns = made.parts().stream().map(Relation.Part::column).toList();
+        added.columns = made.parts().stream().map(Index.Part::column).toList();
         added.index = made.oid();
         table.constraints.add(added.with(constraint.attributes()).build());
         return made;
     }
 
     /// Returns the operators of an index whose columns get other types.
-    public static List<Integer> retyped(
-            Relation.Index index, List<Relation.Part> parts, DdlStatement ddl) {
+    public static List<Integer> retyped(Index index, List<Index.Part> parts, DdlStatement ddl) {
         var operators = new ArrayList<>(index.exclusionOperators());
         for (int i = 0; i < operators.size(); i++) {
             if (parts.get(i).type() != index.parts().get(i).type()) {
@@ -104,7 +103,7 @@ public final class ExclusionDdl {
 
     /// Resolves an operator between two values of an index column, and checks that the index can
     /// use it.
-    private static int operator(List<String> name, Relation.Part part, DdlStatement ddl) {
+    private static int operator(List<String> name, Index.Part part, DdlStatement ddl) {
         var operator = new Analyzer(ddl.analyzer()).operator(name, part.type());
         var shown =
                 "%s(%s,%s)"

@@ -6,6 +6,7 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
@@ -97,9 +98,9 @@ public final class FunctionIndexes {
         }
     }
 
-    private static List<Expr> meaning(Relation.Index index, Relation table, CatalogView catalog) {
+    private static List<Expr> meaning(Index index, Relation table, CatalogView catalog) {
         return Stream.concat(
-                        index.parts().stream().map(Relation.Part::expression),
+                        index.parts().stream().map(Index.Part::expression),
                         Stream.ofNullable(index.predicate()))
                 .filter(Objects::nonNull)
                 .map(sql ->
@@ -115,7 +116,7 @@ public final class FunctionIndexes {
                         || table.namespace() == ddl.context.catalog().temporaryNamespace());
     }
 
-    private void warnOrRebuild(Relation table, Relation.Index index) {
+    private void warnOrRebuild(Relation table, Index index) {
         if (index.hasRecords()) {
             ddl.queueNotice(
                     new Notice(
@@ -132,7 +133,7 @@ public final class FunctionIndexes {
         }
     }
 
-    private void rebuildOrInvalidate(Relation table, Relation.Index index) {
+    private void rebuildOrInvalidate(Relation table, Index index) {
         var failure = ddl.failedRebuilds.get(index.oid());
         if (failure != null) {
             invalidate(table, index, failure);
@@ -149,7 +150,7 @@ public final class FunctionIndexes {
                 "rebuilt index \"%s\", which calls the changed function".formatted(index.name()));
     }
 
-    private void invalidate(Relation table, Relation.Index index, String failure) {
+    private void invalidate(Relation table, Index index, String failure) {
         ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
         var invalid = new IndexDraft(index);
         invalid.isValid = false;

@@ -2,9 +2,9 @@ package dev.mainstay.sql.ddl.index;
 
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
-import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -199,7 +199,7 @@ public final class KeyConstraintDdl {
         return made;
     }
 
-    private static Relation.Column column(RelationDraft table, String name) {
+    private static Column column(RelationDraft table, String name) {
         var column = table.column(name);
         if (column == null) {
             throw new SqlException(

@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl.index;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ExtensionMembers;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.error.SqlException;
@@ -48,7 +48,7 @@ public final class OperatorClasses {
 
     /// Returns a key's class for a new type. An explicit class, such as `text_pattern_ops`, stays
     /// and must accept that type.
-    public static int retyped(Relation.Part part, int type, CatalogView catalog) {
+    public static int retyped(Index.Part part, int type, CatalogView catalog) {
         var old = OperatorClass.of(part.operatorClass());
         return old.equals(OperatorClass.findDefault(old.method(), part.type(), catalog))
                 ? of(old.method(), type, catalog)

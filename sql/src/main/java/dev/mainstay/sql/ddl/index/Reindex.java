@@ -1,8 +1,8 @@
 package dev.mainstay.sql.ddl.index;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.RelationDraft;

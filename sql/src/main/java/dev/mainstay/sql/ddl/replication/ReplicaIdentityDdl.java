@@ -1,9 +1,9 @@
 package dev.mainstay.sql.ddl.replication;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PublicationMember;
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;

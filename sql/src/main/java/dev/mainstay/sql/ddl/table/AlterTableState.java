@@ -3,12 +3,13 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DropBehavior;
-import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -63,7 +64,7 @@ final class AlterTableState {
     boolean isRewrittenInPostgres;
 
     final List<Index> newIndexes = new ArrayList<>();
-    final List<Relation.Constraint> unchecked = new ArrayList<>();
+    final List<Constraint> unchecked = new ArrayList<>();
     final List<Integer> notNull = new ArrayList<>();
 
     AlterTableState(DdlStatement ddl, Relation relation) {
@@ -215,7 +216,7 @@ final class AlterTableState {
                 "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, draft.name));
     }
 
-    private void add(Constraint constraint) {
+    private void add(TableElement.Constraint constraint) {
         switch (constraint.contype()) {
             case PRIMARY, UNIQUE -> {
                 if (constraint.indexname() != null) {
@@ -236,7 +237,7 @@ final class AlterTableState {
         }
     }
 
-    private void key(Constraint constraint) {
+    private void key(TableElement.Constraint constraint) {
         var nullable = new ArrayList<Integer>();
         for (var name : constraint.keys()) {
             var column = draft.column(name);
@@ -258,7 +259,7 @@ final class AlterTableState {
         }
     }
 
-    void check(Relation.Constraint constraint) {
+    void check(Constraint constraint) {
         if (constraint.isValidated() && !isOverNulls(constraint)) {
             unchecked.add(constraint);
         }
@@ -434,7 +435,7 @@ final class AlterTableState {
     }
 
     /// Returns whether a foreign key is over new columns that are null in all rows.
-    private boolean isOverNulls(Relation.Constraint constraint) {
+    private boolean isOverNulls(Constraint constraint) {
         return constraint.foreign() != null
                 && constraint.columns().stream()
                         .allMatch(number ->

@@ -2,8 +2,7 @@ package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.TableElement;
-import dev.mainstay.sql.ast.TableElement.Constraint;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -26,7 +25,7 @@ final class CheckConstraintDdl {
         this.naming = naming;
     }
 
-    Relation.Constraint add(RelationDraft table, Constraint constraint) {
+    Constraint add(RelationDraft table, TableElement.Constraint constraint) {
         var written = constraint.rawExpr();
         if (written == null) {
             throw new IllegalStateException("CHECK without an expression");
@@ -37,7 +36,7 @@ final class CheckConstraintDdl {
     }
 
     /// @param name null to generate one
-    Relation.Constraint add(
+    Constraint add(
             RelationDraft table,
             @Nullable String name,
             StoredSqlWriter.Stored condition,
@@ -85,6 +84,6 @@ final class CheckConstraintDdl {
     }
 
     static List<String> names(RelationDraft table) {
-        return table.constraints.stream().map(Relation.Constraint::name).toList();
+        return table.constraints.stream().map(Constraint::name).toList();
     }
 }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.ColumnTypes;
@@ -240,8 +241,7 @@ public final class ColumnDdl {
         }
     }
 
-    static void setDefault(
-            RelationDraft table, Relation.Column column, StoredSqlWriter.Stored value) {
+    static void setDefault(RelationDraft table, Column column, StoredSqlWriter.Stored value) {
         // DEFAULT NULL is no default.
         boolean isNull =
                 value.expression() instanceof Expr.Const constant && constant.value() == null;
@@ -249,7 +249,7 @@ public final class ColumnDdl {
         table.refer(column.number(), value.references(column.number(), table.oid));
     }
 
-    private void generate(RelationDraft table, Relation.Column column, Constraint constraint) {
+    private void generate(RelationDraft table, Column column, Constraint constraint) {
         var written = constraint.rawExpr();
         if (written == null || constraint.generatedWhen() != IdentityKind.ALWAYS) {
             throw DdlErrors.syntax("for a generated column, GENERATED ALWAYS must be specified")

@@ -6,6 +6,7 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.AlterTableCmd.DetachPartition;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -170,7 +171,7 @@ public final class ConcurrentDetach {
         passDown(changed, check);
     }
 
-    private void passDown(Relation table, Relation.Constraint check) {
+    private void passDown(Relation table, Constraint check) {
         for (var partition : ddl.view().children(table.oid())) {
             var draft = new RelationDraft(partition);
             var copy = new InheritedColumns(ddl, draft).addCheck(table, check, true);

@@ -1,14 +1,15 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.analyze.QualifiedName;
-import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -47,7 +48,7 @@ final class ForeignKeyDdl {
 
     /// @param columns the referencing columns: those that the constraint names, or the column that
     ///   it is written on
-    Relation.Constraint add(RelationDraft table, Constraint constraint, List<String> columns) {
+    Constraint add(RelationDraft table, TableElement.Constraint constraint, List<String> columns) {
         var key = constraint.fk();
         if (key == null) {
             throw new IllegalStateException("FOREIGN KEY without a reference");
@@ -90,7 +91,7 @@ final class ForeignKeyDdl {
         draft.columns = children.stream().map(Column::number).toList();
         draft.index = index;
         draft.foreign =
-                new Relation.ForeignKey(
+                new Constraint.ForeignKey(
                         parent.oid(),
                         parents.stream().map(Column::number).toList(),
                         key.updAction(),
@@ -250,7 +251,7 @@ final class ForeignKeyDdl {
     }
 
     /// A foreign key, and the table that has it.
-    record Owned(int child, Relation.Constraint constraint) {}
+    record Owned(int child, Constraint constraint) {}
 
     /// Returns the foreign keys that must be validated when these columns get new values. Locks
     /// their other tables now, because a restart is cheap only before rows are written.
@@ -281,8 +282,7 @@ final class ForeignKeyDdl {
         return found;
     }
 
-    private static boolean refersTo(
-            Relation.Constraint constraint, Relation table, List<Integer> columns) {
+    private static boolean refersTo(Constraint constraint, Relation table, List<Integer> columns) {
         var key = constraint.foreign();
         return key != null
                 && key.table() == table.oid()
@@ -309,7 +309,7 @@ final class ForeignKeyDdl {
         }
     }
 
-    private void checkTypes(Relation child, Relation.Constraint constraint, Relation parent) {
+    private void checkTypes(Relation child, Constraint constraint, Relation parent) {
         var key = constraint.foreign();
         for (int i = 0; key != null && i < key.columns().size(); i++) {
             checkTypes(
@@ -366,7 +366,8 @@ final class ForeignKeyDdl {
                         .formatted(name));
     }
 
-    private String name(RelationDraft table, Constraint constraint, List<String> columns) {
+    private String name(
+            RelationDraft table, TableElement.Constraint constraint, List<String> columns) {
         var given = constraint.conname();
         if (given == null) {
             return naming.constraint(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlErrors;
@@ -189,7 +190,7 @@ public final class InheritanceRules {
                         .formatted(verb, name, table.name()));
     }
 
-    private Relation.Constraint constraint(String name) {
+    private Constraint constraint(String name) {
         return requireNonNull(table.constraint(name));
     }
 
@@ -197,7 +198,7 @@ public final class InheritanceRules {
         return InheritanceTree.columnSources(catalog, table, column) > 0;
     }
 
-    private boolean isInherited(Relation.Constraint constraint) {
+    private boolean isInherited(Constraint constraint) {
         return table.inheritance().parentPart(constraint.oid()) != 0
                 || (constraint.kind() == ConstraintKind.CHECK
                         && InheritanceTree.checkSources(catalog, table, constraint.name()) > 0);

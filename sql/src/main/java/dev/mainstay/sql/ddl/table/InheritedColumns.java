@@ -3,10 +3,10 @@ package dev.mainstay.sql.ddl.table;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.ConstraintDraft;

@@ -2,8 +2,8 @@ package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.IndexDraft;

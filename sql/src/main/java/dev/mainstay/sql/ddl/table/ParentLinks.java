@@ -1,10 +1,10 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.SqlException;

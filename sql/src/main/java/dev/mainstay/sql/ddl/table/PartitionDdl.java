@@ -7,10 +7,11 @@ import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.IndexStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.IndexDraft;
@@ -180,7 +181,7 @@ public final class PartitionDdl {
         var keys =
                 table.constraints().stream()
                         .filter(key -> InheritanceTree.isForReferencedPartition(table, key))
-                        .map(Relation.Constraint::oid)
+                        .map(Constraint::oid)
                         .toList();
         draft.parentParts.keySet().retainAll(keys);
         var naming = new GeneratedNames(ddl);
@@ -189,7 +190,7 @@ public final class PartitionDdl {
                         key.foreign() != null
                                 && table.inheritance().parentPart(key.oid()) != 0
                                 && !keys.contains(key.oid()))
-                .sorted(Comparator.comparing(Relation.Constraint::name))
+                .sorted(Comparator.comparing(Constraint::name))
                 .forEach(key -> ownForeignKey(draft, key, naming));
         ddl.put(draft.build());
         new ReferencedPartitions(ddl).removeKeysTo(partition);
@@ -207,8 +208,7 @@ public final class PartitionDdl {
     }
 
     /// Lets a foreign key that was the parent's guard the referenced rows by itself.
-    private void ownForeignKey(
-            RelationDraft table, Relation.Constraint key, GeneratedNames naming) {
+    private void ownForeignKey(RelationDraft table, Constraint key, GeneratedNames naming) {
         ddl.lock(
                 ddl.current(requireNonNull(key.foreign()).table()),
                 TableLockMode.SHARE_ROW_EXCLUSIVE);
@@ -227,7 +227,7 @@ public final class PartitionDdl {
     }
 
     /// ALTER INDEX … ATTACH PARTITION.
-    void attachIndex(Relation parent, Relation.Index index, RangeVar name) {
+    void attachIndex(Relation parent, Index index, RangeVar name) {
         if (!parent.isPartitioned()) {
             throw ParentLinks.wrong(
                     "ALTER action ATTACH PARTITION cannot be performed on relation \""

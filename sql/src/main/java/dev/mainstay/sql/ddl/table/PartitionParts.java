@@ -3,11 +3,11 @@ package dev.mainstay.sql.ddl.table;
 import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -215,7 +215,7 @@ final class PartitionParts {
         }
         var f = requireNonNull(key.foreign());
         var wanted =
-                new Relation.ForeignKey(
+                new Constraint.ForeignKey(
                         f.table(),
                         f.columns(),
                         f.onUpdate(),

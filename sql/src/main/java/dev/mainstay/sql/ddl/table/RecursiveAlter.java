@@ -4,9 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
+import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -226,7 +227,7 @@ final class RecursiveAlter {
                 && !isNew(before.getOrDefault(parent, now), requireNonNull(now.constraint(name)));
     }
 
-    private static boolean isNew(Relation old, Relation.Constraint constraint) {
+    private static boolean isNew(Relation old, Constraint constraint) {
         return old.constraints().stream().noneMatch(known -> known.oid() == constraint.oid());
     }
 

@@ -2,9 +2,9 @@ package dev.mainstay.sql.ddl.table;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -69,7 +69,7 @@ final class ReferencedPartitions {
                             + "\"");
         }
         copy.foreign =
-                new Relation.ForeignKey(
+                new Constraint.ForeignKey(
                         partition.oid(),
                         f.columns().stream()
                                 .map(column ->

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableStmt.AlterSeqStmt;
 import dev.mainstay.sql.ast.TableStmt.CreateSeqStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.ddl.ColumnDraft;
@@ -133,7 +134,7 @@ public final class SequenceDdl {
     }
 
     /// Gives the sequence of an identity column that column's new type.
-    void setType(Relation.Column column, int table, int type) {
+    void setType(Column column, int table, int type) {
         var sequence = of(table, column.number());
         if (sequence != null) {
             var draft = new RelationDraft(sequence);

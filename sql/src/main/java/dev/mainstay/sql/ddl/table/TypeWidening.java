@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
@@ -18,11 +18,11 @@ final class TypeWidening {
     /// The low half of a modifier has a numeric's scale, or an interval's precision.
     private static final int LOW_BITS = 0xFFFF;
 
-    private final Relation.Column column;
+    private final Column column;
     private final boolean isUtc;
 
     /// @param isUtc whether timestamps with and without time zone have the same values
-    TypeWidening(Relation.Column column, boolean isUtc) {
+    TypeWidening(Column column, boolean isUtc) {
         this.column = column;
         this.isUtc = isUtc;
     }

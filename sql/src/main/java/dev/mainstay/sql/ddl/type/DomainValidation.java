@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.type;
 
 import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -79,7 +80,7 @@ final class DomainValidation {
     }
 
     /// Refuses, as PostgreSQL does, a column that holds the domain within an array or a row.
-    private void checkIsDirect(Relation table, Relation.Column column) {
+    private void checkIsDirect(Relation table, Column column) {
         var type = ddl.view().userType(column.type());
         while (type != null && type.oid() != domain.oid()) {
             type = ddl.view().userType(type.base());

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute.parallel;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -70,7 +71,7 @@ final class PlanTuples {
                     when relation.session() == 0
                             && relation.equals(catalog.relation(relation.oid())) ->
                     relation.oid();
-            case Relation.Index index -> index.oid();
+            case Index index -> index.oid();
             case Zone zone when Zones.find(zone.name()) != null -> zone.name();
             case ObjectNames _ -> null;
             case Expr.Param(int number, boolean isExecution, int type, int typmod, int location)
@@ -129,7 +130,7 @@ final class PlanTuples {
             table = Objects.requireNonNull(catalog.relation((Integer) value));
             return table;
         }
-        if (type == Relation.Index.class) {
+        if (type == Index.class) {
             return Objects.requireNonNull(table).indexes().stream()
                     .filter(index -> value.equals(index.oid()))
                     .findFirst()

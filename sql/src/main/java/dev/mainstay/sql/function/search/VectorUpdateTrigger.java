@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -30,7 +31,7 @@ public final class VectorUpdateTrigger {
     public static PgRecord call(
             Env env,
             Relation table,
-            Relation.Trigger trigger,
+            Trigger trigger,
             @Nullable PgRecord row,
             IntPredicate isAssigned) {
         require(trigger.isForEachRow(), "must be fired for row");
@@ -43,11 +44,11 @@ public final class VectorUpdateTrigger {
                 .update(trigger, Objects.requireNonNull(row), isAssigned);
     }
 
-    private PgRecord update(Relation.Trigger trigger, PgRecord row, IntPredicate isAssigned) {
+    private PgRecord update(Trigger trigger, PgRecord row, IntPredicate isAssigned) {
         var arguments = trigger.arguments();
         int target = column(arguments.getFirst(), "tsvector column", "tsvector", Oids.TSVECTOR);
         var regconfig =
-                trigger.function() == Relation.Trigger.TSVECTOR_UPDATE
+                trigger.function() == Trigger.TSVECTOR_UPDATE
                         ? named(arguments.get(1))
                         : fromColumn(arguments.get(1), row);
         var sources =

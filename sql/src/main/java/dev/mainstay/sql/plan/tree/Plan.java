@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan.tree;
 
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.kind.LockWaitPolicy;
@@ -54,7 +55,7 @@ public sealed interface Plan {
     record IndexScan(
             Relation table,
             String alias,
-            Relation.Index index,
+            Index index,
             int[] columns,
             List<IndexCondition> keys,
             List<IndexCondition> range,

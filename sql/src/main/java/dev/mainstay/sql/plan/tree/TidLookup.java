@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan.tree;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -14,13 +14,13 @@ public final class TidLookup {
     public static final int CTID = -1;
 
     /// The index of such a scan. The scan has one key, an `=` or `= ANY`, which its filter repeats.
-    public static final Relation.Index INDEX =
-            new Relation.Index(
+    public static final Index INDEX =
+            new Index(
                     0,
                     "ctid",
                     0,
                     List.of(
-                            new Relation.Part(
+                            new Index.Part(
                                     CTID, null, Oids.TID, false, false, 0, 0, 0, Collator.C)),
                     List.of(),
                     true,

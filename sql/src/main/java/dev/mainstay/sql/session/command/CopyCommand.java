@@ -9,6 +9,7 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.copy.CopyColumn;
 import dev.mainstay.sql.copy.CopyOptions;
@@ -79,7 +80,7 @@ final class CopyCommand {
             context.block.checkWritable("COPY FROM");
             context.asOf.checkPresent("COPY FROM");
             checkTarget(table);
-            var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
+            var numbers = columns(statement, table).stream().map(Column::number).toList();
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
             TablePolicies.checkCopyFrom(context.env, table);
             if (context.transaction().tables().lockForWriting(table.oid())) {
@@ -105,8 +106,8 @@ final class CopyCommand {
     }
 
     /// Returns the named columns, or all columns that are not generated.
-    private static List<Relation.Column> columns(CopyStmt statement, Relation table) {
-        var columns = new ArrayList<Relation.Column>();
+    private static List<Column> columns(CopyStmt statement, Relation table) {
+        var columns = new ArrayList<Column>();
         if (statement.attlist().isEmpty()) {
             for (var column : table.columns()) {
                 if (!column.isDropped() && !column.isGenerated()) {
@@ -133,7 +134,7 @@ final class CopyCommand {
         return columns;
     }
 
-    private static Relation.Column column(Relation table, String name) {
+    private static Column column(Relation table, String name) {
         var column = table.column(name);
         if (column == null) {
             throw new SqlException(
@@ -143,8 +144,7 @@ final class CopyCommand {
         return column;
     }
 
-    private static void checkForced(
-            CopyOptions options, Relation table, List<Relation.Column> columns) {
+    private static void checkForced(CopyOptions options, Relation table, List<Column> columns) {
         var quoted = options.forceQuote();
         if (quoted != null) {
             checkForced("FORCE_QUOTE", quoted, table, columns);
@@ -154,7 +154,7 @@ final class CopyCommand {
     }
 
     private static void checkForced(
-            String option, List<String> names, Relation table, List<Relation.Column> columns) {
+            String option, List<String> names, Relation table, List<Column> columns) {
         for (var name : names) {
             if (!columns.contains(column(table, name))) {
                 throw new SqlException(
@@ -168,7 +168,7 @@ final class CopyCommand {
             CopyStmt statement,
             CopyOptions options,
             Relation table,
-            List<Relation.Column> columns,
+            List<Column> columns,
             CopyProgress progress) {
         var described = new ArrayList<CopyColumn>();
         var numbers = new ArrayList<Integer>();
@@ -267,7 +267,7 @@ final class CopyCommand {
     }
 
     /// Builds `SELECT columns FROM ONLY table`.
-    private static SelectStmt select(RangeVar name, Relation table, List<Relation.Column> columns) {
+    private static SelectStmt select(RangeVar name, Relation table, List<Column> columns) {
         checkOrigin(table);
         var targets = new ArrayList<ResTarget>();
         for (var column : columns) {

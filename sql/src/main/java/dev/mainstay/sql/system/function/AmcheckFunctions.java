@@ -2,6 +2,7 @@ package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -64,11 +65,7 @@ final class AmcheckFunctions {
     }
 
     private static void check(
-            Env env,
-            Relation table,
-            Relation.Index index,
-            boolean isComplete,
-            boolean locksWriters) {
+            Env env, Relation table, Index index, boolean isComplete, boolean locksWriters) {
         if (!index.isValid()) {
             throw new SqlException(
                             SqlState.FEATURE_NOT_SUPPORTED,

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.system.function;
 
-import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -56,7 +56,7 @@ final class IndexMethodFunctions {
         return String.valueOf(name).toLowerCase(Locale.ROOT);
     }
 
-    private static Relation.@Nullable Index index(CallSite call, @Nullable Object id) {
+    private static @Nullable Index index(CallSite call, @Nullable Object id) {
         var table = call.env().catalog().tableOfIndex(oid(id));
         return table == null ? null : table.index(oid(id));
     }
@@ -75,7 +75,7 @@ final class IndexMethodFunctions {
         };
     }
 
-    private static @Nullable Boolean ofIndex(Relation.@Nullable Index index, String property) {
+    private static @Nullable Boolean ofIndex(@Nullable Index index, String property) {
         if (index == null) {
             return null;
         }
@@ -89,8 +89,7 @@ final class IndexMethodFunctions {
         };
     }
 
-    private static @Nullable Boolean ofColumn(
-            Relation.@Nullable Index index, int number, String property) {
+    private static @Nullable Boolean ofColumn(@Nullable Index index, int number, String property) {
         if (index == null
                 || number < 1
                 || number > index.parts().size() + index.included().size()) {

@@ -2,7 +2,7 @@ package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.service.StoredSqlDisplay;

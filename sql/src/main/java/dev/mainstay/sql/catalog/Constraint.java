@@ -1,0 +1,35 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A table constraint; a row of `pg_constraint`.
+///
+/// @param index the index that enforces it; for a foreign key, the referenced table's unique index
+/// @param expression the condition of a CHECK, as SQL
+/// @param foreign the details of a foreign key, else null
+public record Constraint(
+        int oid,
+        String name,
+        ConstraintKind kind,
+        List<Integer> columns,
+        int index,
+        @Nullable String expression,
+        @Nullable ForeignKey foreign,
+        boolean isDeferrable,
+        boolean isDeferred,
+        boolean isValidated,
+        boolean isNoInherit) {
+
+    /// The table and columns that a foreign key refers to, and its actions.
+    public record ForeignKey(
+            int table,
+            List<Integer> columns,
+            ForeignKeyAction onUpdate,
+            ForeignKeyAction onDelete,
+            ForeignKeyMatch match,
+            List<Integer> setColumns) {}
+}

@@ -1,0 +1,145 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.type.Collator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// An index. The primary index of a table holds the rows themselves. A table without a primary key
+/// stores its rows under a hidden row number.
+///
+/// @param storage the number under which entries are stored
+/// @param predicate the condition of a partial index, as SQL
+/// @param isReady whether writers maintain it; with `isValid`, readers may use it
+/// @param isDeferrable whether rows may share a key until it is checked. Each row then has its own
+///   entry, and a primary index holds no rows. False for the deferrable keys of old tables, which
+///   are checked at once
+/// @param classOptions the options of each part's operator class; empty if no part has any
+/// @param exclusionOperators the operator of each part if the index enforces an exclusion
+///   constraint, else empty
+/// @param hasRecords whether the index records the entries that it made for each row
+public record Index(
+        int oid,
+        String name,
+        int storage,
+        List<Part> parts,
+        List<Integer> included,
+        boolean isUnique,
+        boolean isPrimary,
+        boolean areNullsDistinct,
+        @Nullable String predicate,
+        boolean isReady,
+        boolean isValid,
+        String method,
+        Map<String, String> options,
+        boolean isDeferrable,
+        List<Map<String, String>> classOptions,
+        List<Integer> exclusionOperators,
+        boolean hasRecords) {
+
+    /// Returns whether the index has one entry for each row, in the order of its columns. Every
+    /// other method has an entry for each token of a row.
+    public boolean isBtree() {
+        return method.equals("btree");
+    }
+
+    public boolean isExclusion() {
+        return !exclusionOperators.isEmpty();
+    }
+
+    /// Returns the same index under a storage number, marked invalid so that no query uses it.
+    Index unusable(int number) {
+        return new Index(
+                oid,
+                name,
+                number,
+                parts,
+                included,
+                isUnique,
+                isPrimary,
+                areNullsDistinct,
+                predicate,
+                isReady,
+                false,
+                method,
+                options,
+                isDeferrable,
+                classOptions,
+                exclusionOperators,
+                hasRecords);
+    }
+
+    /// Returns how many of the first parts are columns of the table.
+    public int plainColumns() {
+        return (int) parts.stream().takeWhile(part -> part.column() != 0).count();
+    }
+
+    public boolean hasExpressions() {
+        return plainColumns() < parts.size();
+    }
+
+    public boolean isComputed() {
+        return predicate != null || hasExpressions();
+    }
+
+    /// Returns whether the index may hold entries of rows that were deleted or changed. Without
+    /// records, a writer finds a row's entries by an evaluation that may give another result.
+    public boolean mayHaveStaleEntries() {
+        return !hasRecords && isComputed();
+    }
+
+    /// Returns whether the table's rows are stored under this index's keys.
+    public boolean holdsRows() {
+        return isPrimary && !isDeferrable;
+    }
+
+    /// Returns whether keys are unique at all times, even within a statement.
+    public boolean isAlwaysUnique() {
+        return isUnique && !isDeferrable;
+    }
+
+    /// A key column of an index: an attribute number in `column`, or 0 and SQL in `expression`.
+    ///
+    /// @param keyVersion the version of the key encoding; it changes only when the index is rebuilt
+    /// @param collator the order of the keys, which an operator class such as `text_pattern_ops`
+    ///   makes "C" under any `collation`
+    public record Part(
+            int column,
+            @Nullable String expression,
+            int type,
+            boolean isDescending,
+            boolean areNullsFirst,
+            int operatorClass,
+            int collation,
+            int keyVersion,
+            Collator collator) {
+
+        /// Returns the same key for another column number, or another text of its expression.
+        public Part withSource(int number, @Nullable String sql) {
+            return new Part(
+                    number,
+                    sql,
+                    type,
+                    isDescending,
+                    areNullsFirst,
+                    operatorClass,
+                    collation,
+                    keyVersion,
+                    collator);
+        }
+
+        /// Returns the column with the newest forms of its keys.
+        public Part renewed(int version) {
+            return new Part(
+                    column,
+                    expression,
+                    type,
+                    isDescending,
+                    areNullsFirst,
+                    operatorClass,
+                    collation,
+                    version,
+                    collator.current());
+        }
+    }
+}
