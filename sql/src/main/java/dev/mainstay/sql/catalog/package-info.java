@@ -25,6 +25,8 @@
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].
 /// - Partitions and inheritance: [Inheritance], [InheritanceTree], [InheritanceCodec],
 ///   [PartitionKey], [PartitionBound], [ColumnMap].
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.catalog;
 

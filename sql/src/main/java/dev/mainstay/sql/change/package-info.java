@@ -4,6 +4,8 @@
 ///
 /// A reader keeps only its position. Each batch is read from a new view, so that a slow client
 /// holds neither memory nor old files.
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.change;
 

@@ -9,6 +9,8 @@
 /// turn fed by the executor, since it opens its input through [Execution#open]. An UPDATE therefore
 /// runs as `CompletedRows` (here), which pulls from `table.ModifiedRows`, which pulls from its
 /// input: joins and filters (here) over a `table.IndexScan`.
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.execute;
 

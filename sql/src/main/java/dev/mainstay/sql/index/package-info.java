@@ -7,6 +7,8 @@
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
 ///   [HstoreTokenizer].
 /// - Exclusion constraints: [ExclusionLocks].
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.index;
 

@@ -5,6 +5,8 @@
 /// - [LargeObjectReader] reads one state of the store, and [LargeObjectWriter] changes objects.
 /// - [LargeObjectAccess] checks privileges.
 /// - [LargeObjectFunctions]: the SQL functions. Their descriptors belong to the transaction.
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.largeobject;
 

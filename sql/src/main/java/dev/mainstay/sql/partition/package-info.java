@@ -2,6 +2,8 @@
 ///
 /// - `PartitionMap`: the partitions of one table, in the order of their bounds
 /// - `KeyOrder`: compares keys and bounds
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.partition;
 

@@ -42,6 +42,8 @@
 ///   [TableSample] and [ColumnSample].
 /// - Partitions and inheritance: [ChildPaths], [ChildPlans], [PartitionMatcher],
 ///   [PartitionPruning].
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.plan;
 

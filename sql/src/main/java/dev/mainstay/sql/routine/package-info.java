@@ -24,6 +24,8 @@
 /// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
 ///
 /// [VariableCollations] has the collations of a routine's variables.
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.routine;
 

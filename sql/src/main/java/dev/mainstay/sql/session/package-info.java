@@ -25,6 +25,8 @@
 ///   [LoadedKeySignals], [OpenSnapshots].
 /// - What sessions record for monitoring: [SessionActivity], [StatementTimes], [DatabaseCounters],
 ///   [NodeStatistics], [LoadHistory], [SubscriptionStatus], [AuditedChange].
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.session;
 

@@ -16,6 +16,8 @@
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],
 ///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow].
 /// - Ids: [TransactionId], [LocalTransactionIds].
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.txn;
 

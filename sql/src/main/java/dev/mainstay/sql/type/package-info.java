@@ -44,6 +44,8 @@
 /// | enum | [EnumValue] |
 /// | domain | that of its base type |
 /// | void | the empty `String` |
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.type;
 

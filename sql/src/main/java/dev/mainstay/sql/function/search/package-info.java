@@ -8,6 +8,8 @@
 /// - Results: [Ranking], and [Headline] with [HeadlineText] and [HeadlineOptions]. Both find covers
 ///   with [Occurrences].
 /// - Debugging and statistics: [InspectionFunctions].
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.function.search;
 

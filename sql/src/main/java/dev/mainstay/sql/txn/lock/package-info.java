@@ -7,6 +7,8 @@
 ///   [FollowingRequests] moves the waiters for a row ([RowPosition]) to its new primary key.
 /// - [SpilledOwners] and [SpilledLocks] keep the row locks of large transactions in files.
 /// - [LockHistory] decides which locks a new leader gives back.
+///
+/// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked
 package dev.mainstay.sql.txn.lock;
 
