@@ -115,10 +115,6 @@ final class RatisTypes {
         return List.copyOf(replicas.values());
     }
 
-    static LogPosition position(TermIndex at) {
-        return new LogPosition(at.getTerm(), index(at.getIndex()));
-    }
-
     static TermIndex termIndex(LogPosition at) {
         return TermIndex.valueOf(at.term(), at.index().value());
     }

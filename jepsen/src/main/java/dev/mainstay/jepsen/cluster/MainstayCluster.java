@@ -113,11 +113,6 @@ public final class MainstayCluster implements KvCluster {
         }
     }
 
-    /// Returns true if `bin/mainstay` exists and is executable.
-    public static boolean isBuilt() {
-        return Files.isExecutable(home().resolve("bin/mainstay"));
-    }
-
     @Override
     public String product() {
         return "mainstay";

@@ -65,7 +65,7 @@ final class GroupListener implements LogListener {
                     .daemon()
                     .name("leases")
                     .start(scheduler.guarded(() -> loadLeases(term)));
-            leadership.startLeading(term);
+            leadership.startLeading();
             LOG.info("leads the group in term {}", term);
             pending.retry();
         });

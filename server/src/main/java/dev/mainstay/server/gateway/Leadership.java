@@ -10,18 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// by every request.
 final class Leadership {
 
-    private record View(boolean leads, long term, @Nullable MemberId leader, Membership members) {}
+    private record View(boolean leads, @Nullable MemberId leader, Membership members) {}
 
-    private volatile View view = new View(false, 0, null, Membership.NONE);
+    private volatile View view = new View(false, null, Membership.NONE);
 
     boolean isLeading() {
         return view.leads;
-    }
-
-    /// Returns the term in which this node leads, or 0.
-    long leadingTerm() {
-        var now = view;
-        return now.leads ? now.term : 0;
     }
 
     Optional<Member> leader() {
@@ -29,23 +23,19 @@ final class Leadership {
         return now.leader == null ? Optional.empty() : now.members.find(now.leader);
     }
 
-    Membership members() {
-        return view.members;
-    }
-
     synchronized void setLeader(@Nullable MemberId leader) {
-        view = new View(view.leads, view.term, leader, view.members);
+        view = new View(view.leads, leader, view.members);
     }
 
-    synchronized void startLeading(long term) {
-        view = new View(true, term, view.leader, view.members);
+    synchronized void startLeading() {
+        view = new View(true, view.leader, view.members);
     }
 
     synchronized void stopLeading() {
-        view = new View(false, 0, view.leader, view.members);
+        view = new View(false, view.leader, view.members);
     }
 
     synchronized void setMembers(Membership members) {
-        view = new View(view.leads, view.term, view.leader, members);
+        view = new View(view.leads, view.leader, members);
     }
 }

@@ -18,10 +18,6 @@ final class TxnIds {
         incarnation = number;
     }
 
-    boolean hasIncarnation() {
-        return incarnation >= 0;
-    }
-
     TxnId next() {
         long count = counter.incrementAndGet();
         assert count < 1L << TxnId.COUNTER_BITS : "transaction ids of this process are used up";

@@ -117,10 +117,6 @@ final class MessageWriter {
         buffer[at + 3] = (byte) value;
     }
 
-    MessageWriter putLong(long value) {
-        return putInt((int) (value >>> 32)).putInt((int) value);
-    }
-
     MessageWriter put(byte[] bytes, int from, int length) {
         reserve(length);
         System.arraycopy(bytes, from, buffer, end, length);

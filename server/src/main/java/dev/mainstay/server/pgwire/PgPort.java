@@ -112,10 +112,6 @@ public final class PgPort implements AutoCloseable {
             this(isLocal, tls, isTlsRequired, null, new LoginThrottle());
         }
 
-        static AuthConfig of(@Nullable Tls tls, boolean isTlsRequired) {
-            return of(tls, isTlsRequired, null, new LoginThrottle());
-        }
-
         public static AuthConfig of(
                 @Nullable Tls tls,
                 boolean isTlsRequired,

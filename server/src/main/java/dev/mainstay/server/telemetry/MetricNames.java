@@ -40,16 +40,16 @@ final class MetricNames {
     private static final List<Export> ALL =
             List.of(
                     gauge("gateway.leads", "leader", "1 if this member is the leader."),
-                    described("archive.enabled", "1 if the cluster archives."),
-                    described(
+                    plain("archive.enabled", "1 if the cluster archives."),
+                    plain(
                             "archive.failing",
                             "1 if the archive has a problem, which ha.health describes."),
-                    described("archive.segments", "Log segments that the cluster has archived."),
-                    described("archive.failures", "Attempts to archive that have failed."),
-                    described(
+                    plain("archive.segments", "Log segments that the cluster has archived."),
+                    plain("archive.failures", "Attempts to archive that have failed."),
+                    plain(
                             "archive.held_bytes",
                             "Bytes of closed log files on this member that are not archived."),
-                    described(
+                    plain(
                             "archive.last_backup_timestamp_seconds",
                             "Time of the archive's newest base backup; 0 if it has none."),
                     gauge("gateway.has_leader", "has_leader", "1 if this member knows a leader."),
@@ -177,10 +177,6 @@ final class MetricNames {
                 1,
                 Map.of("stat", which),
                 "Recent time to sync the Raft log to disk.");
-    }
-
-    private static Export described(String figure, String help) {
-        return new Export(figure, Kind.GAUGE, null, 1, Map.of(), help);
     }
 
     private static Export segments(String which, String name) {

@@ -52,10 +52,6 @@ public final class GrpcPort {
     private @Nullable Server inProcess;
     private @Nullable ManagedChannel channel;
 
-    GrpcPort(NodeThreads threads, long clusterId, ServerInterceptor counter) {
-        this(threads, clusterId, counter, null);
-    }
-
     /// @param counter sees every call of a client
     public GrpcPort(
             NodeThreads threads, long clusterId, ServerInterceptor counter, @Nullable GrpcTls tls) {

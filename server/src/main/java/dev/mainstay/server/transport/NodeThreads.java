@@ -133,10 +133,6 @@ public final class NodeThreads {
         return isStopping;
     }
 
-    Executor storage() {
-        return storage;
-    }
-
     /// Drops the queued reads and waits for the running ones. Call it before closing the store.
     public void closeStorage() {
         storage.shutdownNow();

@@ -10,6 +10,7 @@ import dev.mainstay.server.cli.start.BootstrapOptions;
 import dev.mainstay.server.cli.start.NodeStarter;
 import dev.mainstay.server.cli.start.StartRefused;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +75,8 @@ public final class FakeNode implements NodeStarter {
         var gateway = new StandingGateway(members, self);
         boolean leads = self.name().equals("n0");
         gateway.become(leads ? Role.LEADER : Role.FOLLOWER, leads, leader(members), 9);
-        HttpPort.open(config, gateway, new Metrics());
+        HttpPort.open(
+                config, gateway, new Metrics(), new HttpPort.Security(MonitorAccess.ANYBODY, null));
         return self;
     }
 

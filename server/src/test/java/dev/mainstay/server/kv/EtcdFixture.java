@@ -23,6 +23,7 @@ import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.LoginThrottle;
+import dev.mainstay.server.security.MonitorAccess;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -74,7 +75,10 @@ final class EtcdFixture implements AutoCloseable {
                         .maxInboundMessageSize(services.transportBytesMax())
                         .directExecutor();
         services.definitions().forEach(builder::addService);
-        PortUnification.configure(builder, new JsonGateway(new NoServices(), gateway, () -> "", 1));
+        PortUnification.configure(
+                builder,
+                new JsonGateway(new NoServices(), gateway, () -> "", 1, MonitorAccess.ANYBODY),
+                () -> null);
         try {
             server = builder.build().start();
         } catch (IOException e) {

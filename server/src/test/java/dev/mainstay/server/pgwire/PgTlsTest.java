@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.sql.session.Sessions;
@@ -33,7 +34,7 @@ class PgTlsTest {
     void open() throws IOException, SQLException {
         ours = new OwnAuthority(folder);
         tls = Tls.open(ours.first());
-        near = open(PgPort.AuthConfig.of(tls, true));
+        near = open(PgPort.AuthConfig.of(tls, true, null, new LoginThrottle()));
         far = open(new PgPort.AuthConfig(_ -> false, tls, true));
         try (var connection = connect(near, "disable", "");
                 var statement = connection.createStatement()) {

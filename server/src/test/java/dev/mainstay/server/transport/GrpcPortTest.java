@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.support.Await;
@@ -42,7 +43,7 @@ class GrpcPortTest {
                         .build()
                         .start();
         var channel =
-                new GrpcPort(threads, 7, new Metrics().calls())
+                new GrpcPort(threads, 7, new Metrics().calls(), null)
                         .connect("127.0.0.1:" + server.getPort());
         try (var over = Context.current().withCancellation()) {
             over.cancel(Status.CANCELLED.asException());
@@ -62,7 +63,7 @@ class GrpcPortTest {
     @Test
     void callsThatRun_endAsUnavailable_whenTheNodeStops() throws Exception {
         var threads = new NodeThreads();
-        var port = new GrpcPort(threads, 7, new Metrics().calls());
+        var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
         var silent = new Silent();
         var gateway = new TestGateway(new ChangeFeed(1));
         port.open(
@@ -70,7 +71,9 @@ class GrpcPortTest {
                 List.of(silent.bindService()),
                 List.of(),
                 1 << 20,
-                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+                channel ->
+                        new JsonGateway(
+                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
         var channel = port.connect("127.0.0.1:" + port.number());
         try {
             var question = HealthCheckRequest.getDefaultInstance();
@@ -96,16 +99,18 @@ class GrpcPortTest {
     void aCall_isAnswered_ifItsClientHadNotHeardYetThatTheNodeStops() throws Exception {
         var threads = new NodeThreads();
         var clientThreads = new NodeThreads();
-        var port = new GrpcPort(threads, 7, new Metrics().calls());
+        var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
         var gateway = new TestGateway(new ChangeFeed(1));
         port.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 List.of(new HealthStatusManager().getHealthService().bindService()),
                 List.of(),
                 1 << 20,
-                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+                channel ->
+                        new JsonGateway(
+                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
         var channel =
-                new GrpcPort(clientThreads, 7, new Metrics().calls())
+                new GrpcPort(clientThreads, 7, new Metrics().calls(), null)
                         .connect("127.0.0.1:" + port.number());
         try {
             Await.until("connected", () -> channel.getState(true) == ConnectivityState.READY);

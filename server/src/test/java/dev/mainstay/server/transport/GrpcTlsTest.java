@@ -10,6 +10,7 @@ import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.Certificates;
 import dev.mainstay.server.security.JoinToken;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.Metrics;
@@ -67,7 +68,9 @@ class GrpcTlsTest {
                 List.of(new HealthStatusManager().getHealthService().bindService()),
                 List.of(),
                 1 << 20,
-                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+                channel ->
+                        new JsonGateway(
+                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
     }
 
     private static ServingStatus ask(GrpcPort from, GrpcPort to) {

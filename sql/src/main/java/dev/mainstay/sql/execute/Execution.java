@@ -248,10 +248,6 @@ public final class Execution implements AutoCloseable {
         return measuredTriggers == null ? env().triggers() : measuredTriggers;
     }
 
-    public boolean isMeasured() {
-        return actuals != null;
-    }
-
     /// Returns a step's measurements, or null if measuring is off.
     public @Nullable StepStatistics statistics(Plan plan) {
         return actuals == null ? null : actuals.computeIfAbsent(plan, _ -> new StepStatistics());

@@ -47,16 +47,6 @@ final class DefinitionParser {
         return list(t, true);
     }
 
-    /// Parses an optional `WITH (…)`.
-    static List<DefElem> withStorage(Tokens t) {
-        return t.is(WITH, LPAREN) ? skipThen(t) : List.of();
-    }
-
-    private static List<DefElem> skipThen(Tokens t) {
-        t.skip();
-        return storage(t);
-    }
-
     private static List<DefElem> list(Tokens t, boolean isPrefixed) {
         t.expect(LPAREN);
         var list = new ArrayList<DefElem>();

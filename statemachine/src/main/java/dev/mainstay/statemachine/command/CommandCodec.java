@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class CommandCodec {
 
     private static final int FORMAT = 1;
-    private static final int ID_OFFSET = 2;
 
     private static final int COMMIT = 1;
     private static final int KV_TXN = 2;
@@ -134,16 +133,6 @@ public final class CommandCodec {
         var command = fields(kind, id, source.varint(), source);
         source.end();
         return command;
-    }
-
-    /// The id of an encoded command.
-    public static TxnId idOf(ByteBuffer bytes) {
-        int at = bytes.position() + ID_OFFSET;
-        if (bytes.limit() - at < 16) {
-            throw new MalformedBytesException(bytes.remaining(), "no id");
-        }
-        var ordered = bytes.duplicate();
-        return new TxnId(ordered.getLong(at), ordered.getLong(at + 8));
     }
 
     private static int kind(Command command) {

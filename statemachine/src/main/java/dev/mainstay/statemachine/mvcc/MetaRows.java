@@ -33,10 +33,6 @@ public final class MetaRows {
         return row;
     }
 
-    static byte[] endOfSettings() {
-        return new byte[] {SETTING + 1};
-    }
-
     static String settingName(byte[] row) {
         return new String(row, 1, row.length - 1, StandardCharsets.UTF_8);
     }

@@ -23,8 +23,4 @@ public final class StageRows {
     public static byte[] end(long txn) {
         return part(txn + 1, 0);
     }
-
-    static long txn(byte[] row) {
-        return BigEndian.int64(row, 0);
-    }
 }

@@ -75,17 +75,6 @@ class CommandCodecTest {
     }
 
     @Test
-    void theId_isReadWithoutTheRest() {
-        goldenBytes()
-                .forEach((command, hex) -> {
-                    var bytes = HexFormat.of().parseHex("ffff" + hex);
-                    var buffer = ByteBuffer.wrap(bytes).position(2);
-                    assertThat(CommandCodec.idOf(buffer)).isEqualTo(command.id());
-                    assertThat(buffer.position()).isEqualTo(2);
-                });
-    }
-
-    @Test
     void everyBeginningOfACommand_isMalformed() {
         for (var hex : goldenBytes().values()) {
             var bytes = HexFormat.of().parseHex(hex);
@@ -162,15 +151,6 @@ class CommandCodecTest {
         assertThatThrownBy(() -> CommandCodec.decode(tooDeep))
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessageContaining("nested deeper than 64");
-    }
-
-    @Test
-    void anId_needsItsBytes() {
-        var cut = ByteBuffer.wrap(HexFormat.of().parseHex("010a" + NODE), 0, 17);
-
-        assertThatThrownBy(() -> CommandCodec.idOf(cut))
-                .isInstanceOf(MalformedBytesException.class)
-                .hasMessageContaining("no id");
     }
 
     @Test

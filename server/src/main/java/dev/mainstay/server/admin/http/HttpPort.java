@@ -68,11 +68,6 @@ public final class HttpPort implements AutoCloseable {
         return new HttpPort(config, gateway, metrics, security);
     }
 
-    public static HttpPort open(NodeConfig config, Gateway gateway, Metrics metrics)
-            throws IOException {
-        return open(config, gateway, metrics, new Security(MonitorAccess.ANYBODY, null));
-    }
-
     /// Passes the requests below a path to a handler that does its own access control.
     public void serve(String path, HttpHandler handler) {
         server.createContext(path, handler);

@@ -67,11 +67,6 @@ public final class JsonGateway {
     ///   calling thread
     /// @param metrics supplies Prometheus' text format; may block briefly
     /// @param messageBytesMax the size limit of one request, as over gRPC
-    public JsonGateway(
-            Channel services, Gateway gateway, Supplier<String> metrics, int messageBytesMax) {
-        this(services, gateway, metrics, messageBytesMax, MonitorAccess.ANYBODY);
-    }
-
     /// @param monitors who may see the metrics
     public JsonGateway(
             Channel services,

@@ -35,10 +35,6 @@ public final class PortUnification {
 
     private PortUnification() {}
 
-    public static void configure(NettyServerBuilder server, JsonGateway gateway) {
-        configure(server, gateway, PATIENCE);
-    }
-
     /// @param firstHandler supplies the first handler of each connection, such as TLS, or null
     public static void configure(
             NettyServerBuilder server,

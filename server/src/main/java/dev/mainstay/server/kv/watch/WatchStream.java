@@ -22,7 +22,6 @@ final class WatchStream {
     boolean isHeld;
 
     boolean isOver;
-    boolean wantsProgress;
     long progressAt;
     private long nextId;
 

@@ -10,6 +10,7 @@ import dev.mainstay.consensus.Role;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +41,12 @@ class HttpPortTest {
     @BeforeEach
     void open() throws IOException, BadConfig {
         config = config();
-        port = HttpPort.open(config, gateway, new Metrics());
+        port =
+                HttpPort.open(
+                        config,
+                        gateway,
+                        new Metrics(),
+                        new HttpPort.Security(MonitorAccess.ANYBODY, null));
     }
 
     @AfterEach
@@ -114,7 +120,12 @@ class HttpPortTest {
         port.close();
         var pair = new StandingGateway(List.of(member(SELF), member(OTHER)), SELF);
         pair.become(Role.FOLLOWER, false, OTHER, 9);
-        port = HttpPort.open(config, pair, new Metrics());
+        port =
+                HttpPort.open(
+                        config,
+                        pair,
+                        new Metrics(),
+                        new HttpPort.Security(MonitorAccess.ANYBODY, null));
 
         assertYes("/sync", "/synchronous", "/read-only-sync");
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.kv.json;
 
 import dev.mainstay.server.kv.watch.TestGateway;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
 import io.grpc.ManagedChannel;
@@ -45,7 +46,9 @@ final class JsonRig {
         var remote = NettyServerBuilder.forAddress(loopback).directExecutor();
         stubs.all().forEach(local::addService);
         stubs.all().forEach(remote::addService);
-        json = new JsonGateway(services, gateway, () -> "a_metric 1\n", 2 << 20);
+        json =
+                new JsonGateway(
+                        services, gateway, () -> "a_metric 1\n", 2 << 20, MonitorAccess.ANYBODY);
         PortUnification.configure(remote, json, patience);
         inProcess = local.build();
         server = remote.build();

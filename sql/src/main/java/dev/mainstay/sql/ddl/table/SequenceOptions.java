@@ -37,12 +37,6 @@ final class SequenceOptions {
         return options.get(name);
     }
 
-    /// Returns whether an option affects the sequence's values.
-    boolean changeValues() {
-        return options.keySet().stream()
-                .anyMatch(name -> !name.equals("owned_by") && !name.equals("sequence_name"));
-    }
-
     /// @param known the existing sequence, or null for a new one
     /// @param type the type of an identity column, or 0
     Sequence apply(@Nullable Sequence known, int type) {
