@@ -95,9 +95,19 @@ public final class SessionEnv implements Env {
         return query;
     }
 
-    /// Shows the DDL of a function that has returned to the rest of the query that called it.
-    public void followCall() {
-        if (query == null || !query.isBehind()) {
+    /// Shows the DDL of a function that has returned to the rest of the statement that called it.
+    ///
+    /// @param change the transaction's last change of the catalog before the call
+    public void followCall(long change) {
+        if (query == null) {
+            // CREATE TABLE AS, COPY and the expressions of a routine run without an open query.
+            if (context.isInFunction()
+                    && context.catalog.lastChange(context.transaction()) != change) {
+                overrideCatalog(newestCatalog());
+            }
+            return;
+        }
+        if (!query.isBehind()) {
             return;
         }
         boolean hasAdoptedCatalog = !query.current().equals(view);

@@ -59,9 +59,10 @@ final class RoutineSessionState implements CallEnvironment {
         context.addFunctions(functions);
         try {
             boolean isVolatile = routine.volatility() == Volatility.VOLATILE;
+            long change = context.catalog.lastChange(context.transaction());
             var result = context.callNested(!isVolatile, () -> run(callee.options(), code));
             if (isVolatile) {
-                context.env.followCall();
+                context.env.followCall(change);
             }
             return result;
         } finally {
