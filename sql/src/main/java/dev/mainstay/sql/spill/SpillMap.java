@@ -243,9 +243,9 @@ public final class SpillMap implements AutoCloseable {
     /// no version.
     public void spill() {
         flush();
-        for (var merger = dueMerge(); merger != null; merger = dueMerge()) {
-            merger.write();
-            finish(merger);
+        for (var compaction = dueMerge(); compaction != null; compaction = dueMerge()) {
+            compaction.write();
+            finish(compaction);
         }
     }
 
@@ -275,28 +275,28 @@ public final class SpillMap implements AutoCloseable {
     }
 
     /// Returns the next merge, or null if none is due.
-    public @Nullable RunMerger dueMerge() {
+    public @Nullable RunCompaction dueMerge() {
         for (int first = 0; first + FAN_IN <= runs.size(); first++) {
             if (runs.get(first).tier == runs.get(first + FAN_IN - 1).tier) {
-                return new RunMerger(runs.subList(first, first + FAN_IN), files.get());
+                return new RunCompaction(runs.subList(first, first + FAN_IN), files.get());
             }
         }
         return null;
     }
 
     /// Replaces the inputs of a merge by the run that it has written.
-    public void finish(RunMerger merger) {
-        var output = Objects.requireNonNull(merger.output);
-        int first = runs.indexOf(merger.inputs.getFirst());
+    public void finish(RunCompaction compaction) {
+        var output = Objects.requireNonNull(compaction.output);
+        int first = runs.indexOf(compaction.inputs.getFirst());
         if (first < 0) {
             // The map was closed during the merge.
             output.close();
             return;
         }
-        runs.subList(first, first + merger.inputs.size()).clear();
+        runs.subList(first, first + compaction.inputs.size()).clear();
         runs.add(first, output);
         generation++;
-        merger.inputs.forEach(SortedRun::close);
+        compaction.inputs.forEach(SortedRun::close);
     }
 
     /// Removes all versions and deletes the files. The map can then be used again.

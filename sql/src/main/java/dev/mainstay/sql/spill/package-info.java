@@ -2,8 +2,9 @@
 /// [SpillMap].
 ///
 /// - Files: [TempFile], [TempFileQuota].
+/// - Sorting: [KeySorter], and [RunMerge] for all that merge sorted runs.
 /// - The map: [SpillMap], [SpillCursor], [Version].
-/// - The map's files: [SortedRun], [RunWriter], [RunPosition], [RunBlock], [RunMerger],
+/// - The map's files: [SortedRun], [RunWriter], [RunPosition], [RunBlock], [RunCompaction],
 ///   [KeyFilter].
 @NullMarked
 package dev.mainstay.sql.spill;

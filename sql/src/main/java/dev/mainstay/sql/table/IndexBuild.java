@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.spill.KeySorter;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.Arrays;
 import java.util.function.BiFunction;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
+import dev.mainstay.sql.spill.KeySorter;
 import dev.mainstay.sql.txn.Transaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -24,7 +24,7 @@
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
 /// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads:
 ///   [StorageTransfer].
-/// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild], [KeySorter].
+/// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For `amcheck`: [IndexCheck].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].

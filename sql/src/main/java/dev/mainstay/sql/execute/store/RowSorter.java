@@ -1,7 +1,9 @@
 package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.memory.WorkArea;
+import dev.mainstay.sql.spill.RunMerge;
 import dev.mainstay.sql.type.ValueSize;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -14,6 +16,9 @@ public final class RowSorter implements AutoCloseable {
 
     private static final int FIRST_SIZE = 64;
     private static final long NO_TOP = Long.MAX_VALUE;
+
+    /// The most runs that are read at once.
+    private static final int MERGE_WIDTH = Thresholds.of(64, 3);
 
     private final Comparator<@Nullable Object[]> order;
     private final long limit;
@@ -30,7 +35,7 @@ public final class RowSorter implements AutoCloseable {
 
     private @Nullable SpillFile file;
     private final List<Long> runs = new ArrayList<>();
-    private @Nullable RunMerge merge;
+    private @Nullable RunMerge<@Nullable Object[]> merge;
     private int at;
 
     /// @param limit the heap bytes to use before spilling
@@ -122,7 +127,7 @@ public final class RowSorter implements AutoCloseable {
         if (file == null) {
             sortRows();
         }
-        while (file != null && runs.size() - 1 > RunMerge.WIDTH) {
+        while (file != null && runs.size() - 1 > MERGE_WIDTH) {
             lengthenRuns(file);
         }
         rewind();
@@ -135,9 +140,9 @@ public final class RowSorter implements AutoCloseable {
         file = new SpillFile();
         runs.subList(1, runs.size()).clear();
         try (old) {
-            for (int from = 0; from < bounds.size() - 1; from += RunMerge.WIDTH) {
-                int to = Math.min(from + RunMerge.WIDTH + 1, bounds.size());
-                var some = new RunMerge(old, bounds.subList(from, to), order);
+            for (int from = 0; from < bounds.size() - 1; from += MERGE_WIDTH) {
+                int to = Math.min(from + MERGE_WIDTH + 1, bounds.size());
+                var some = merge(old, bounds.subList(from, to));
                 for (var row = some.next(); row != null; row = some.next()) {
                     check.run();
                     file.write(row);
@@ -147,10 +152,19 @@ public final class RowSorter implements AutoCloseable {
         }
     }
 
+    /// Merges the runs that begin and end at these offsets.
+    private RunMerge<@Nullable Object[]> merge(SpillFile from, List<Long> bounds) {
+        var readers = new ArrayList<SpillFile.Reader>();
+        for (int i = 1; i < bounds.size(); i++) {
+            readers.add(from.read(bounds.get(i - 1), bounds.get(i)));
+        }
+        return new RunMerge<>(readers, order);
+    }
+
     public void rewind() {
         at = 0;
         if (file != null) {
-            merge = new RunMerge(file, runs, order);
+            merge = merge(file, runs);
         }
     }
 

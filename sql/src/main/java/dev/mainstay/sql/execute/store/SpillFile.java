@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.spill.RunMerge;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.ByteBuffer;
@@ -64,7 +65,7 @@ public final class SpillFile implements AutoCloseable {
     }
 
     /// A cursor over a range of the file.
-    public final class Reader {
+    public final class Reader implements RunMerge.Run<@Nullable Object[]> {
 
         private final SpillReader unpacker = new SpillReader(interned);
         private byte[] block = {};
@@ -79,6 +80,7 @@ public final class SpillFile implements AutoCloseable {
         }
 
         /// Returns the next row in a new array, or null at the end.
+        @Override
         public @Nullable Object @Nullable [] next() {
             if (at >= to) {
                 return null;

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.spill.RunMerger;
+import dev.mainstay.sql.spill.RunCompaction;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -115,17 +115,17 @@ public final class SpilledLocks implements AutoCloseable {
         isDiskFull = true;
         changes.flush();
         isDiskFull = false;
-        var merger = isMerging ? null : changes.dueMerge();
-        if (merger != null) {
-            Thread.ofPlatform().name("sql-lock-merge").daemon().start(() -> merge(merger));
+        var compaction = isMerging ? null : changes.dueMerge();
+        if (compaction != null) {
+            Thread.ofPlatform().name("sql-lock-merge").daemon().start(() -> merge(compaction));
             isMerging = true;
         }
     }
 
-    private void merge(RunMerger first) {
+    private void merge(RunCompaction first) {
         try {
-            for (var merger = first; merger != null; merger = finish(merger)) {
-                merger.write();
+            for (var compaction = first; compaction != null; compaction = finish(compaction)) {
+                compaction.write();
             }
         } catch (SqlException _) {
             // The locks were released, or the disk is full. The next flush tries again.
@@ -135,8 +135,8 @@ public final class SpilledLocks implements AutoCloseable {
         }
     }
 
-    private synchronized @Nullable RunMerger finish(RunMerger merger) {
-        changes.finish(merger);
+    private synchronized @Nullable RunCompaction finish(RunCompaction compaction) {
+        changes.finish(compaction);
         var next = changes.dueMerge();
         isMerging = next != null;
         return next;

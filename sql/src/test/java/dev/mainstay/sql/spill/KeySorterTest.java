@@ -1,4 +1,4 @@
-package dev.mainstay.sql.table;
+package dev.mainstay.sql.spill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

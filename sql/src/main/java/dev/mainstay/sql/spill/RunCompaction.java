@@ -3,14 +3,13 @@ package dev.mainstay.sql.spill;
 import dev.mainstay.sql.error.Interrupts;
 import java.util.Arrays;
 import java.util.List;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Merges consecutive runs of a [SpillMap] into one, without their hidden entries.
 ///
 /// [#write] may run on another thread while the map is read and written, provided that nothing is
 /// rolled back or removed meanwhile.
-public final class RunMerger {
+public final class RunCompaction {
 
     /// The oldest run first.
     final List<SortedRun> inputs;
@@ -18,22 +17,27 @@ public final class RunMerger {
     private final TempFile file;
     @Nullable SortedRun output;
 
-    /// An input's next entry.
-    private static final class Head implements Comparable<Head> {
+    /// Reads an input, and stands for its current entry.
+    private static final class Head implements RunMerge.Run<Head>, Comparable<Head> {
 
         private final RunPosition position;
         private byte[] key = {};
+        private boolean hasBegun;
 
         private Head(SortedRun run) {
             position = new RunPosition(run, false);
             position.seek(key, false);
         }
 
-        /// Reads the key at the position. Returns false at the end.
-        private boolean load() {
+        @Override
+        public @Nullable Head next() {
+            if (hasBegun) {
+                position.advance();
+            }
+            hasBegun = true;
             var next = position.key();
             key = next == null ? key : next;
-            return next != null;
+            return next == null ? null : this;
         }
 
         @Override
@@ -45,7 +49,7 @@ public final class RunMerger {
         }
     }
 
-    RunMerger(List<SortedRun> inputs, TempFile file) {
+    RunCompaction(List<SortedRun> inputs, TempFile file) {
         this.inputs = List.copyOf(inputs);
         this.file = file;
     }
@@ -54,32 +58,17 @@ public final class RunMerger {
     public void write() {
         long entries = inputs.stream().mapToLong(run -> run.entries).sum();
         try (var writer = new RunWriter(file, entries)) {
-            var heads = new PriorityQueue<Head>();
-            inputs.stream().map(Head::new).filter(Head::load).forEach(heads::add);
-            for (var head = heads.poll(); head != null; head = heads.poll()) {
-                if (copyUntil(head, heads.peek(), writer)) {
-                    heads.add(head);
+            var merge =
+                    new RunMerge<Head>(inputs.stream().map(Head::new).toList(), Head::compareTo);
+            for (var head = merge.next(); head != null; head = merge.next()) {
+                Interrupts.check();
+                var run = head.position.run;
+                if (!run.isRolledBack(head.position.sequence())
+                        && run.removedRange(head.key) == null) {
+                    writer.copy(head.position, head.key);
                 }
             }
             output = writer.finish(inputs.getFirst().firstSequence, inputs.getFirst().tier + 1);
         }
-    }
-
-    /// Copies an input's entries that precede the head of the next input. Returns false if the
-    /// input has ended.
-    private static boolean copyUntil(Head head, @Nullable Head next, RunWriter writer) {
-        var position = head.position;
-        do {
-            Interrupts.check();
-            var run = position.run;
-            if (!run.isRolledBack(position.sequence()) && run.removedRange(head.key) == null) {
-                writer.copy(position, head.key);
-            }
-            position.advance();
-            if (!head.load()) {
-                return false;
-            }
-        } while (next == null || head.compareTo(next) < 0);
-        return true;
     }
 }

@@ -1,15 +1,14 @@
-package dev.mainstay.sql.table;
+package dev.mainstay.sql.spill;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.memory.NodeHeap;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Sorts stored keys with their values, for an index build or a table rewrite: in memory as long as
 /// they fit, else by merging sorted runs from a temporary file. Equal keys are all kept. Belongs to
@@ -17,7 +16,8 @@ import java.util.function.BiConsumer;
 ///
 /// Entries are packed into one array, as two lengths, the key and the value, so that millions of
 /// them are no work for the garbage collector.
-@SuppressWarnings("ByteBufferBackingArray") // all buffers come from `allocate`
+@SuppressWarnings("ByteBufferBackingArray")
+public // all buffers come from `allocate`
 final class KeySorter implements AutoCloseable {
     private static final int HEADER = 8;
 
@@ -36,11 +36,11 @@ final class KeySorter implements AutoCloseable {
     private ByteBuffer packed = ByteBuffer.allocate(256);
     private int count;
 
-    KeySorter(long memory) {
+    public KeySorter(long memory) {
         this.memory = memory;
     }
 
-    void add(byte[] key, byte[] value) {
+    public void add(byte[] key, byte[] value) {
         int size = HEADER + key.length + value.length;
         if (count > 0 && packed.position() + size + (long) count * SORT_BYTES > memory) {
             writeRun();
@@ -57,7 +57,7 @@ final class KeySorter implements AutoCloseable {
 
     /// Passes all entries to the consumer in ascending order. Call this once, after the last
     /// [#add].
-    void forEach(BiConsumer<byte[], byte[]> consumer) {
+    public void forEach(BiConsumer<byte[], byte[]> consumer) {
         if (runEnds.isEmpty()) {
             for (int at : sortedOffsets()) {
                 Interrupts.check();
@@ -198,31 +198,19 @@ final class KeySorter implements AutoCloseable {
 
     private void merge(BiConsumer<byte[], byte[]> consumer) {
         int blockBytes = Math.clamp(memory / runEnds.size(), BLOCK_BYTES_MIN, BLOCK_BYTES);
-        var waiting = new PriorityQueue<Run>((a, b) -> Arrays.compareUnsigned(a.key, b.key));
-        long from = 0;
-        for (long end : runEnds) {
-            var run = new Run(from, end, blockBytes);
-            if (run.next()) {
-                waiting.add(run);
-            }
-            from = end;
+        var runs = new ArrayList<Run>();
+        for (int i = 0; i < runEnds.size(); i++) {
+            runs.add(new Run(i == 0 ? 0 : runEnds.get(i - 1), runEnds.get(i), blockBytes));
         }
-        for (var run = waiting.poll(); run != null; run = waiting.poll()) {
-            var rival = waiting.peek();
-            boolean hasMore;
-            do {
-                Interrupts.check();
-                consumer.accept(run.key, run.value);
-                hasMore = run.next();
-            } while (hasMore && (rival == null || Arrays.compareUnsigned(run.key, rival.key) <= 0));
-            if (hasMore) {
-                waiting.add(run);
-            }
+        var merge = new RunMerge<Run>(runs, (a, b) -> Arrays.compareUnsigned(a.key, b.key));
+        for (var run = merge.next(); run != null; run = merge.next()) {
+            Interrupts.check();
+            consumer.accept(run.key, run.value);
         }
     }
 
     /// Reads one run of the file.
-    private final class Run {
+    private final class Run implements RunMerge.Run<Run> {
         private final long end;
         private final int blockBytes;
 
@@ -241,9 +229,10 @@ final class KeySorter implements AutoCloseable {
             this.blockBytes = blockBytes;
         }
 
-        boolean next() {
+        @Override
+        public @Nullable Run next() {
             if (offset == end) {
-                return false;
+                return null;
             }
             load(HEADER);
             int size = size(block, block.position());
@@ -252,7 +241,7 @@ final class KeySorter implements AutoCloseable {
             value = value(block, block.position());
             block.position(block.position() + size);
             offset += size;
-            return true;
+            return this;
         }
 
         private void load(int size) {
