@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -259,11 +260,13 @@ class DatabasesTest {
         ask(ann, "alter database postgres set search_path = public, pg_catalog");
         ask(ann, "alter database postgres set default_transaction_read_only = on");
 
-        try (var internal = sessions.openInternal(client, Map.of())) {
-            assertThat(ask(internal, "select count(*) from pg_class where relname = 'of ann'"))
-                    .isEqualTo("0");
-            assertThat(ask(internal, "create role bob")).isEqualTo("CREATE ROLE");
+        var answers = new TextClient();
+        try (var internal = new InternalSession(sessions, answers, Map.of())) {
+            internal.query("select count(*) from pg_class where relname = 'of ann'");
+            internal.query("create role bob");
         }
+
+        assertThat(answers.text()).isEqualTo("0\nSELECT 1\nCREATE ROLE\n");
     }
 
     @Test

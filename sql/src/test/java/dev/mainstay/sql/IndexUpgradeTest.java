@@ -32,7 +32,7 @@ class IndexUpgradeTest {
                     10);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
-    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions, new TextClient());
+    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions);
 
     @AfterEach
     void close() {
@@ -126,7 +126,7 @@ class IndexUpgradeTest {
         replica.setFormat(Feature.NEWEST_FORMAT);
         var isValid = "select indisvalid from pg_index where indrelid = 't'::regclass";
 
-        var restarted = new IndexUpgrade(transactions, sessions, new TextClient());
+        var restarted = new IndexUpgrade(transactions, sessions);
         for (var leader : List.of(upgrade, upgrade, restarted)) {
             assertThat(leader.isNeeded()).isTrue();
             assertThatThrownBy(() -> leader.run(_ -> {}))

@@ -36,7 +36,7 @@ class StaleIndexEntriesTest {
                     10);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
-    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions, new TextClient());
+    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions);
 
     @AfterEach
     void close() {
@@ -223,7 +223,7 @@ class StaleIndexEntriesTest {
 
         assertThat(failingUpgrade(upgrade, words)).hasSize(3);
         assertThat(failingUpgrade(upgrade, words)).as("attempts of the second run").isEmpty();
-        var restarted = new IndexUpgrade(transactions, sessions, new TextClient());
+        var restarted = new IndexUpgrade(transactions, sessions);
         assertThat(failingUpgrade(restarted, words)).hasSize(1);
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
 

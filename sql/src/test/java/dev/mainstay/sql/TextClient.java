@@ -44,6 +44,10 @@ final class TextClient implements SessionClient {
         return text.toString();
     }
 
+    String text() {
+        return text.toString();
+    }
+
     void line(String line) {
         text.append(line).append('\n');
     }

@@ -3,16 +3,13 @@ package dev.mainstay.server.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.server.security.Audit;
-import dev.mainstay.server.sql.DiscardingClient;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.AuditedChange;
-import dev.mainstay.sql.session.BoundArguments;
+import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.PgType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -58,10 +55,7 @@ final class ConsoleSql {
         if (!name.matches("[a-z]+")) {
             throw ConsoleFiles.notFound();
         }
-        return run(
-                user,
-                new String(ConsoleFiles.resource("reports/" + name + ".sql"), UTF_8),
-                List.of());
+        return run(user, new String(ConsoleFiles.resource("reports/" + name + ".sql"), UTF_8));
     }
 
     /// Runs an action. The SQL functions check the privileges and write the audit log.
@@ -72,12 +66,13 @@ final class ConsoleSql {
                     run(
                             user,
                             "SELECT ha.switchover($1::text, true, 7) AS result",
-                            List.of(field(fields, "member")));
+                            field(fields, "member"));
             case "cancel", "terminate" ->
                     run(
                             user,
                             "SELECT ha." + name + "($1::text, $2::int) AS result",
-                            List.of(field(fields, "member"), field(fields, "pid")));
+                            field(fields, "member"),
+                            field(fields, "pid"));
             default -> throw ConsoleFiles.notFound();
         };
     }
@@ -90,7 +85,7 @@ final class ConsoleSql {
         return value;
     }
 
-    private String run(SignOns.User user, String query, List<String> arguments)
+    private String run(SignOns.User user, String query, String... arguments)
             throws HttpRefusal, InterruptedException {
         if (!slots.tryAcquire(1, TimeUnit.SECONDS)) {
             throw new HttpRefusal(503, "The console of this node is busy.");
@@ -102,7 +97,7 @@ final class ConsoleSql {
         }
     }
 
-    private String execute(SignOns.User user, String query, List<String> arguments) {
+    private String execute(SignOns.User user, String query, String... arguments) {
         var role = user.role();
         var login =
                 new Login(
@@ -115,35 +110,12 @@ final class ConsoleSql {
                         null,
                         0);
         var client = new JsonClient(login);
-        try (var session = sessions.open(login, client)) {
+        try (var session = new InternalSession(sessions, login, client)) {
             session.begin(role, SETTINGS);
-            try {
-                session.parse(
-                        "",
-                        "SELECT coalesce(json_agg(r)::text, '[]') FROM (" + query + ") r",
-                        List.of());
-                session.bind("", "", new TextArguments(arguments), new short[0]);
-                session.execute("", 0);
-                session.sync();
-            } catch (SqlException e) {
-                throw session.fail(e);
-            } finally {
-                session.idle();
-            }
+            session.query(
+                    "SELECT coalesce(json_agg(r)::text, '[]') FROM (" + query + ") r", arguments);
         }
         return client.json;
-    }
-
-    private record TextArguments(List<String> values) implements BoundArguments {
-        @Override
-        public int count() {
-            return values.size();
-        }
-
-        @Override
-        public @Nullable Object read(int index, PgType type, Formats formats) {
-            return type.codec().parse(values.get(index), -1, formats);
-        }
     }
 
     /// Keeps the one value that a statement returns.

@@ -5,6 +5,8 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.StoredRoles;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.SqlThreads;
+import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.HashMap;
@@ -115,11 +117,15 @@ public final class SqlAccounts implements SqlUsers {
         try {
             SqlThreads.run(
                     "sql-accounts",
-                    () ->
-                            running.executeInternal(
-                                    new DiscardingClient(),
-                                    Map.of("ha.route", "leader"),
-                                    statement));
+                    () -> {
+                        try (var session =
+                                new InternalSession(
+                                        running,
+                                        new DiscardingClient(),
+                                        Map.of("ha.route", "leader"))) {
+                            session.query(statement);
+                        }
+                    });
         } catch (SqlException e) {
             throw refused(e);
         }

@@ -80,7 +80,7 @@ final class SqlUpkeep implements AutoCloseable {
                 () -> OpenSnapshots.ofCluster(sessions, cluster).oldestStatementNanos());
         retained = new RetainedRanges(transactions);
         subscriptions = new SubscriptionLauncher(sessions, transactions, cluster::id);
-        indexUpgrade = new IndexUpgrade(transactions, sessions, new DiscardingClient());
+        indexUpgrade = new IndexUpgrade(transactions, sessions);
     }
 
     void addJobs(Jobs jobs, EventLog eventLog, SqlServer.Dependencies node) {

@@ -2,6 +2,8 @@ package dev.mainstay.server.sql;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.Containment;
+import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
 import java.util.List;
 import java.util.Map;
@@ -56,11 +58,8 @@ final class SqlWarmup {
                         return false;
                     }
                 };
-        try (var session = sessions.openInternal(client, Map.of("ha.read_mode", "local"))) {
-            for (var text : STATEMENTS) {
-                session.query(text);
-                session.sync();
-            }
+        try (var session = new InternalSession(sessions, client, Map.of("ha.read_mode", "local"))) {
+            STATEMENTS.forEach(session::query);
         }
     }
 }

@@ -2,7 +2,8 @@ package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.sql.DiscardingClient;
+import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.support.Await;
 import java.io.ByteArrayOutputStream;
@@ -216,7 +217,9 @@ class RudeSqlClientTest {
                 idle.add(new RawClient(server.port(), "postgres"));
                 assertThat(idle.getLast().run("Q select 42")).contains("42");
             }
-            sessions.executeInternal(new DiscardingClient(), Map.of(), "create role by_the_node");
+            try (var internal = new InternalSession(sessions, new DiscardingClient(), Map.of())) {
+                internal.query("create role by_the_node");
+            }
             assertThat(sessions.currentCatalog().role("by_the_node")).isNotNull();
         } finally {
             idle.forEach(RawClient::close);

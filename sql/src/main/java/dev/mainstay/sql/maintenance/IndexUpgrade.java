@@ -9,7 +9,8 @@ import dev.mainstay.sql.ddl.dispatch.CatalogRepair;
 import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.Containment;
-import dev.mainstay.sql.session.SessionClient;
+import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
@@ -52,7 +53,6 @@ public final class IndexUpgrade {
 
     private final TransactionManager transactions;
     private final Sessions sessions;
-    private final SessionClient client;
 
     /// An index with its present entries. A rebuild gives it another storage number.
     private record IndexId(int database, int oid, int storage) {
@@ -78,10 +78,9 @@ public final class IndexUpgrade {
 
     private boolean allowedRecords;
 
-    public IndexUpgrade(TransactionManager transactions, Sessions sessions, SessionClient client) {
+    public IndexUpgrade(TransactionManager transactions, Sessions sessions) {
         this.transactions = transactions;
         this.sessions = sessions;
-        this.client = client;
     }
 
     /// Whether [#run] has work to do, or a failure to throw.
@@ -284,6 +283,11 @@ public final class IndexUpgrade {
                         "default_transaction_isolation", "read committed",
                         "default_transaction_read_only", "off");
         var database = catalog.currentDatabase().name();
-        Containment.run(() -> sessions.executeInternal(database, client, settings, statement));
+        Containment.run(() -> {
+            try (var session =
+                    new InternalSession(sessions, database, new DiscardingClient(), settings)) {
+                session.query(statement);
+            }
+        });
     }
 }

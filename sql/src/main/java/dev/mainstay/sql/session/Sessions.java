@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -93,10 +92,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
     /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
-        return open(
-                login,
-                client,
-                client.isConsole() ? ConnectionSlots.Kind.INTERNAL : ConnectionSlots.Kind.CLIENT);
+        return open(login, client, ConnectionSlots.Kind.CLIENT);
     }
 
     /// Returns the error for a user who is no superuser when only reserved connections are left.
@@ -136,43 +132,6 @@ public final class Sessions implements Backends, AutoCloseable {
                 open.put(processId, session);
                 session.context().counters.sessions.increment();
                 return session;
-            }
-        }
-    }
-
-    /// Opens a session of the node itself, as the superuser, in the first database that exists. No
-    /// settings of databases and roles apply: a database's owner could otherwise choose the
-    /// `search_path`, and so have the superuser run the owner's code.
-    public Session openInternal(SessionClient client, Map<String, String> settings) {
-        return openInternal(currentCatalog().databases().getFirst().name(), client, settings);
-    }
-
-    private Session openInternal(
-            String database, SessionClient client, Map<String, String> settings) {
-        var now = currentCatalog();
-        var superuser = Objects.requireNonNull(now.role(BuiltInObjects.SUPERUSER));
-        var login = new Login(superuser.name(), true, database);
-        var session = open(login, client, ConnectionSlots.Kind.INTERNAL);
-        settings.forEach(session.settings()::setDefault);
-        return session;
-    }
-
-    /// Runs one statement in a session of [#openInternal].
-    public void executeInternal(
-            SessionClient client, Map<String, String> settings, String statement) {
-        executeInternal(
-                currentCatalog().databases().getFirst().name(), client, settings, statement);
-    }
-
-    /// Like the method for the first database, in any database.
-    public void executeInternal(
-            String database, SessionClient client, Map<String, String> settings, String statement) {
-        try (var session = openInternal(database, client, settings)) {
-            try {
-                session.query(statement);
-                session.sync();
-            } catch (SqlException e) {
-                throw session.fail(e);
             }
         }
     }

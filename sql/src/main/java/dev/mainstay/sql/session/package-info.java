@@ -6,6 +6,7 @@
 /// - Entry points: [Sessions], [ConnectionSlots], [Session], [SessionClient], [Login],
 ///   [StatementDescription], [ResultColumn], [BoundArguments], [FunctionCallMessage],
 ///   [ReplicationCommands].
+/// - The node's own statements: [InternalSession], [DiscardingClient].
 /// - Seams to the packages above: [Engine] for the parser, planner, executor and views, and
 ///   [Dispatcher] for starting a statement.
 /// - Compiling a statement: [StatementSource], [StatementCompiler], [TableFromQuery],

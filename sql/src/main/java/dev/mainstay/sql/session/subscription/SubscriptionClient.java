@@ -1,17 +1,14 @@
 package dev.mainstay.sql.session.subscription;
 
-import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.session.ResultColumn;
-import dev.mainstay.sql.session.SessionClient;
-import java.util.List;
+import dev.mainstay.sql.session.DiscardingClient;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The client of a [SubscriptionSession]. It supplies the data of COPY, and discards all results.
-public final class SubscriptionClient implements SessionClient {
+public final class SubscriptionClient extends DiscardingClient {
     private final Runnable onTerminate;
     private final Consumer<Notice> onNotice;
 
@@ -24,21 +21,6 @@ public final class SubscriptionClient implements SessionClient {
     }
 
     @Override
-    public void columns(List<ResultColumn> columns, short[] formats) {}
-
-    @Override
-    public void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values) {}
-
-    @Override
-    public void complete(String tag) {}
-
-    @Override
-    public void completeEmpty() {}
-
-    @Override
-    public void suspend() {}
-
-    @Override
     public void sendNotice(Notice notice) {
         onNotice.accept(notice);
     }
@@ -49,25 +31,7 @@ public final class SubscriptionClient implements SessionClient {
     }
 
     @Override
-    public void notifyLater() {}
-
-    @Override
-    public long position() {
-        return 0;
-    }
-
-    @Override
-    public boolean rewind(long position) {
-        return true;
-    }
-
-    @Override
     public CopySource copyIn(boolean isBinary, int columns) {
         return Objects.requireNonNull(rows);
-    }
-
-    @Override
-    public CopySink copyOut(boolean isBinary, int columns) {
-        throw new UnsupportedOperationException("COPY TO");
     }
 }

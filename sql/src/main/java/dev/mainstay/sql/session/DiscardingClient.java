@@ -1,10 +1,8 @@
-package dev.mainstay.server.sql;
+package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.session.ResultColumn;
-import dev.mainstay.sql.session.SessionClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
