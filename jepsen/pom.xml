@@ -52,7 +52,7 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <!-- Planted bugs belong to a checkout; no jar can plant one. -->
-        <configuration><excludes><exclude>dev/mainstay/jepsen/mutant/Mutant?*</exclude></excludes></configuration>
+        <configuration><excludes><exclude>dev/mainstay/jepsen/mutant/Mutant*</exclude></excludes></configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The text form of a [Mutant]: lines `key: value`, an empty line, then its edits.
+/// The text form of a [PlantedBug]: lines `key: value`, an empty line, then its edits.
 ///
 /// An edit begins with `@@ file`. Its lines are marked as in a patch: ` ` stays, `-` goes, `+`
 /// comes. A line of the head that begins with a blank continues the one before it.
@@ -31,7 +31,7 @@ final class MutantFile {
         this.file = file;
     }
 
-    static Mutant read(Path file) throws IOException, CannotPlantException {
+    static PlantedBug read(Path file) throws IOException, CannotPlantException {
         var form = new MutantFile(file);
         var lines = Files.readAllLines(file);
         int end = lines.indexOf("");
@@ -95,12 +95,12 @@ final class MutantFile {
         after.setLength(0);
     }
 
-    private Mutant mutant() throws CannotPlantException {
+    private PlantedBug mutant() throws CannotPlantException {
         var name = file.getFileName().toString();
         if (edits.isEmpty()) {
             throw wrong("no edit");
         }
-        return new Mutant(
+        return new PlantedBug(
                 name.substring(0, name.length() - SUFFIX.length()),
                 required("about"),
                 words("workloads"),

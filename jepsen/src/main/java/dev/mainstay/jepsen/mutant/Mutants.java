@@ -33,22 +33,22 @@ public final class Mutants {
     }
 
     /// Returns all mutants sorted by name; none in a release, which has no checkout.
-    public List<Mutant> all() throws IOException, CannotPlantException {
+    public List<PlantedBug> all() throws IOException, CannotPlantException {
         var folder = home.resolve(FILES);
-        var mutants = new ArrayList<Mutant>();
+        var mutants = new ArrayList<PlantedBug>();
         for (var file : list(folder, MutantFile.SUFFIX)) {
             mutants.add(MutantFile.read(file));
         }
         return List.copyOf(mutants);
     }
 
-    public Optional<Mutant> find(String name) throws IOException, CannotPlantException {
+    public Optional<PlantedBug> find(String name) throws IOException, CannotPlantException {
         return all().stream().filter(mutant -> mutant.name().equals(name)).findFirst();
     }
 
     /// Compiles the edited classes of a mutant into `into`, against the jars that `bin/mainstay`
     /// has built, which must be those of the present sources.
-    public void compile(Mutant mutant, Path into) throws IOException, CannotPlantException {
+    public void compile(PlantedBug mutant, Path into) throws IOException, CannotPlantException {
         var jars = new ArrayList<Path>();
         jars.addAll(list(home.resolve(JARS), ".jar"));
         jars.addAll(list(home.resolve(LIBRARIES), ".jar"));
@@ -63,7 +63,7 @@ public final class Mutants {
     }
 
     /// Returns the edited text of each source that the mutant touches, by its path in the checkout.
-    Map<String, String> edited(Mutant mutant) throws IOException, CannotPlantException {
+    Map<String, String> edited(PlantedBug mutant) throws IOException, CannotPlantException {
         var sources = new LinkedHashMap<String, String>();
         for (var edit : mutant.edits()) {
             var source = sources.get(edit.file());
@@ -79,7 +79,7 @@ public final class Mutants {
         return sources;
     }
 
-    private String read(Mutant mutant, Edit edit) throws IOException, CannotPlantException {
+    private String read(PlantedBug mutant, Edit edit) throws IOException, CannotPlantException {
         var file = home.resolve(edit.file());
         if (!Files.isRegularFile(file)) {
             throw cannot(mutant, "there is no " + file);
@@ -87,7 +87,7 @@ public final class Mutants {
         return Files.readString(file);
     }
 
-    private static void compile(Mutant mutant, List<Source> sources, List<Path> jars, Path into)
+    private static void compile(PlantedBug mutant, List<Source> sources, List<Path> jars, Path into)
             throws IOException, CannotPlantException {
         var javac = ToolProvider.getSystemJavaCompiler();
         if (javac == null) {
@@ -110,7 +110,7 @@ public final class Mutants {
         }
     }
 
-    private static CannotPlantException cannot(Mutant mutant, String why) {
+    private static CannotPlantException cannot(PlantedBug mutant, String why) {
         return new CannotPlantException("mutant " + mutant.name() + ": " + why);
     }
 

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.mutant.CannotPlantException;
-import dev.mainstay.jepsen.mutant.Mutant;
 import dev.mainstay.jepsen.mutant.Mutants;
+import dev.mainstay.jepsen.mutant.PlantedBug;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +13,7 @@ final class PlantedBugs {
 
     private PlantedBugs() {}
 
-    static List<Mutant> all() throws IOException, Refused {
+    static List<PlantedBug> all() throws IOException, Refused {
         try {
             return Mutants.ofCheckout().all();
         } catch (NoClassDefFoundError e) {
@@ -23,21 +23,21 @@ final class PlantedBugs {
         }
     }
 
-    static Mutant named(String name) throws IOException, Refused {
+    static PlantedBug named(String name) throws IOException, Refused {
         var all = all();
         for (var mutant : all) {
             if (mutant.name().equals(name)) {
                 return mutant;
             }
         }
-        var names = all.stream().map(Mutant::name).toList();
+        var names = all.stream().map(PlantedBug::name).toList();
         throw Refused.usage(
                 names.isEmpty()
                         ? "no mutant '%s': there are none in a release".formatted(name)
                         : "no mutant '%s'; there are %s".formatted(name, String.join(", ", names)));
     }
 
-    static void compile(Mutant mutant, Path into) throws IOException, Refused {
+    static void compile(PlantedBug mutant, Path into) throws IOException, Refused {
         try {
             Mutants.ofCheckout().compile(mutant, into);
         } catch (CannotPlantException e) {

@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.cluster.arena.ArenaBuilder.Wires;
-import dev.mainstay.jepsen.mutant.Mutant;
+import dev.mainstay.jepsen.mutant.PlantedBug;
 import dev.mainstay.jepsen.nemesis.FaultPace;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ record RunOptions(
         int cascading,
         List<String> endpoints,
         Wires wires,
-        Optional<Mutant> mutant,
+        Optional<PlantedBug> mutant,
         Map<String, String> settings,
         Path folder) {
 

@@ -7,7 +7,7 @@ import dev.mainstay.jepsen.cluster.arena.Capabilities;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
 import dev.mainstay.jepsen.disk.EmulatedDevices;
 import dev.mainstay.jepsen.history.HistoryFile;
-import dev.mainstay.jepsen.mutant.Mutant;
+import dev.mainstay.jepsen.mutant.PlantedBug;
 import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.Nemeses;
 import dev.mainstay.jepsen.nemesis.Nemesis;
@@ -88,7 +88,7 @@ final class Torture {
     }
 
     /// Returns the line that says whether the mutant was caught. Callers match on its beginning.
-    static String sentence(Mutant mutant, Collection<ScopedVerdict> judgements) {
+    static String sentence(PlantedBug mutant, Collection<ScopedVerdict> judgements) {
         return EarlyChecker.confirmed(judgements, mutant.anomalies())
                         .map(anomaly -> "convicted of " + anomaly)
                         .orElse("not convicted of any of " + mutant.anomalies())
@@ -208,7 +208,7 @@ final class Torture {
         RunFolder.write(options.folder(), about(Map.of()));
         var runner = new RunDriver(arena, task, options.folder());
         running.set(runner);
-        var wanted = options.mutant().map(Mutant::anomalies).orElse(List.of());
+        var wanted = options.mutant().map(PlantedBug::anomalies).orElse(List.of());
         try (var _ = Progress.of(runner, out);
                 var _ = EarlyChecker.of(options.folder(), task.workloads(), wanted, runner::stop)) {
             return runner.run();

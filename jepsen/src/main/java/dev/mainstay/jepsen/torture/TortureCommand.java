@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.torture;
 import dev.mainstay.jepsen.cluster.arena.ArenaBuilder.Wires;
 import dev.mainstay.jepsen.cluster.link.NamespaceWiring;
 import dev.mainstay.jepsen.history.HistoryFile;
-import dev.mainstay.jepsen.mutant.Mutant;
+import dev.mainstay.jepsen.mutant.PlantedBug;
 import dev.mainstay.jepsen.nemesis.FaultPace;
 import dev.mainstay.jepsen.nemesis.Nemeses;
 import dev.mainstay.jepsen.workload.Workload;
@@ -211,7 +211,7 @@ final class TortureCommand implements Callable<Integer> {
                 checkedFolder(number));
     }
 
-    private Optional<Mutant> planted() throws IOException, Refused {
+    private Optional<PlantedBug> planted() throws IOException, Refused {
         if (mutant == null) {
             return Optional.empty();
         }
@@ -221,11 +221,11 @@ final class TortureCommand implements Callable<Integer> {
         return Optional.of(PlantedBugs.named(mutant));
     }
 
-    private List<String> wishedWorkloads(Optional<Mutant> planted) throws Refused {
+    private List<String> wishedWorkloads(Optional<PlantedBug> planted) throws Refused {
         var names = workloads;
         if (names == null) {
             names =
-                    planted.map(Mutant::workloads)
+                    planted.map(PlantedBug::workloads)
                             .orElseGet(
                                     endpoints == null
                                             ? Workloads::defaults
@@ -249,11 +249,11 @@ final class TortureCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> wishedNemeses(Optional<Mutant> planted) throws Refused {
+    private List<String> wishedNemeses(Optional<PlantedBug> planted) throws Refused {
         var names = nemeses;
         if (names == null) {
             var all = List.copyOf(Nemeses.standard().families());
-            names = planted.map(Mutant::nemeses).orElse(endpoints == null ? all : List.of());
+            names = planted.map(PlantedBug::nemeses).orElse(endpoints == null ? all : List.of());
         } else if (names.equals(List.of(NONE))) {
             names = List.of();
         }
@@ -271,8 +271,9 @@ final class TortureCommand implements Callable<Integer> {
         return names.stream().distinct().toList();
     }
 
-    private Duration time(Optional<Mutant> planted) throws Refused {
-        int wished = seconds == null ? planted.map(Mutant::suggestedSeconds).orElse(60) : seconds;
+    private Duration time(Optional<PlantedBug> planted) throws Refused {
+        int wished =
+                seconds == null ? planted.map(PlantedBug::suggestedSeconds).orElse(60) : seconds;
         long most = WorkloadChecks.secondsMax(Runtime.getRuntime().maxMemory());
         if (wished < SECONDS_MIN || wished > most) {
             var why = ": what a longer run leaves does not fit into memory to be judged";
@@ -345,7 +346,7 @@ final class TortureCommand implements Callable<Integer> {
     }
 
     /// Merges the mutant's settings with those of the command line, which take precedence.
-    private Map<String, String> checkedSettings(Optional<Mutant> planted) {
+    private Map<String, String> checkedSettings(Optional<PlantedBug> planted) {
         var all = new LinkedHashMap<String, String>();
         planted.ifPresent(bug -> all.putAll(bug.settings()));
         if (settings != null) {

@@ -17,7 +17,7 @@ class MutantsTest {
     @Test
     void theTenOfTheContract_areThere() throws IOException, CannotPlantException {
         assertThat(Mutants.ofCheckout().all())
-                .extracting(Mutant::name)
+                .extracting(PlantedBug::name)
                 .containsExactlyInAnyOrder(
                         "stale-follower-read",
                         "ack-before-quorum",

@@ -46,7 +46,7 @@ class PlantingTest {
         }
     }
 
-    private static List<String> touched(Mutants mutants, Mutant mutant)
+    private static List<String> touched(Mutants mutants, PlantedBug mutant)
             throws IOException, CannotPlantException {
         return mutants.edited(mutant).keySet().stream()
                 .map(file -> file.replaceFirst(".*/src/main/java/", "").replace(".java", ""))

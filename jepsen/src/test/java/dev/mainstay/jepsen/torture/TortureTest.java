@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.checker.Anomaly;
 import dev.mainstay.jepsen.checker.CheckerVerdict;
-import dev.mainstay.jepsen.mutant.Mutant;
+import dev.mainstay.jepsen.mutant.PlantedBug;
 import dev.mainstay.jepsen.report.ScopedVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TortureTest {
 
-    private static final Mutant MUTANT =
-            new Mutant(
+    private static final PlantedBug MUTANT =
+            new PlantedBug(
                     "gremlin",
                     "eats writes",
                     List.of("set"),

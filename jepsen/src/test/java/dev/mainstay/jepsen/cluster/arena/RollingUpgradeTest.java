@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.compat.Queries;
 import dev.mainstay.jepsen.mutant.Edit;
-import dev.mainstay.jepsen.mutant.Mutant;
 import dev.mainstay.jepsen.mutant.Mutants;
+import dev.mainstay.jepsen.mutant.PlantedBug;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -85,7 +85,7 @@ class RollingUpgradeTest {
             }
         }
         List<String> none = List.of();
-        var patch = new Mutant("old-build", "", none, none, none, 0, Map.of(), edits);
+        var patch = new PlantedBug("old-build", "", none, none, none, 0, Map.of(), edits);
         Mutants.ofCheckout().compile(patch, into);
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 /// @param suggestedSeconds how long a run should last, so that a conviction is nearly certain
 /// @param settings of the nodes, as after `--set`, that make the bug show soon
 /// @param edits applied in this order
-public record Mutant(
+public record PlantedBug(
         String name,
         String about,
         List<String> workloads,
@@ -23,7 +23,7 @@ public record Mutant(
         Map<String, String> settings,
         List<Edit> edits) {
 
-    public Mutant {
+    public PlantedBug {
         workloads = List.copyOf(workloads);
         nemeses = List.copyOf(nemeses);
         anomalies = List.copyOf(anomalies);
