@@ -54,6 +54,7 @@ import dev.mainstay.sql.sequence.SequenceAllocator;
 import dev.mainstay.sql.sequence.SessionSequences;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.service.ScanHelpers;
@@ -193,8 +194,8 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public List<Map<String, @Nullable Object>> answer(Sessions sessions, String question) {
-        return SessionViews.rowsFor(sessions, question);
+    public List<Map<String, @Nullable Object>> answer(Sessions sessions, AboutSessions request) {
+        return SessionViews.rowsFor(sessions, request);
     }
 
     @Override

@@ -7,13 +7,11 @@ import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Position;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The progress that a member reports to the others. The request travels like one about sessions,
-/// to which an older build responds with no rows. No field can be appended: `upstream` takes the
-/// rest of the response.
+/// The progress that a member reports to the others. An older build responds to the request with no
+/// rows. No field can be appended: `upstream` takes the rest of the response.
 ///
 /// @param flushed the last log index that is on disk and known to be committed
 /// @param shown the position that its queries see: behind `applied` while replay is paused
@@ -30,16 +28,7 @@ record LocalProgress(
         @Nullable Rate rate,
         String upstream) {
 
-    private static final String QUESTION = "progress";
     private static final int MARK = 'P';
-
-    static byte[] request() {
-        return QUESTION.getBytes(StandardCharsets.UTF_8);
-    }
-
-    static boolean isRequest(byte[] question) {
-        return Arrays.equals(question, request());
-    }
 
     /// @param paused the position at which replay is paused; null if it is not
     static LocalProgress of(

@@ -1,6 +1,7 @@
 package dev.mainstay.server.cluster;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,12 +24,12 @@ public final class MemberPoll {
     /// Sends a request to one member and blocks for the response, with a timeout of its own.
     @FunctionalInterface
     public interface Transport {
-        byte[] ask(Member member, byte[] request);
+        byte[] ask(Member member, MemberRequest request);
     }
 
     /// Returns the responses by member name; empty for a member that does not answer in time.
     static SortedMap<String, byte[]> ask(
-            List<Member> members, Transport transport, byte[] request, Duration timeout)
+            List<Member> members, Transport transport, MemberRequest request, Duration timeout)
             throws InterruptedException {
         var open = new HashMap<String, Future<byte[]>>();
         for (var member : members) {

@@ -13,6 +13,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.MemberRequest;
+import dev.mainstay.sql.service.MemberRequest.LogProgress;
 import dev.mainstay.sql.txn.store.ReplayControl;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
@@ -23,9 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +40,8 @@ public final class NodeCluster implements Cluster {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private final Gateway gateway;
-
-    /// Volatile: set once at startup, before the first query.
-    private volatile Supplier<List<HbaRuleRow>> rules = List::of;
-
-    /// Volatile: set once at startup, before the first query.
-    private volatile MemberPoll.Transport transport = (_, _) -> MemberPoll.NO_ANSWER;
+    private final LocalNode local;
+    private final MemberPoll.Transport transport;
 
     private final PositionHistory past = new PositionHistory();
 
@@ -58,21 +54,28 @@ public final class NodeCluster implements Cluster {
 
     private final LogStatistics logStatistics;
 
-    /// Volatile: set once, by the thread that starts the node.
-    private volatile Supplier<String> joinOptions = () -> "";
+    /// What SQL shows of this node's own configuration.
+    ///
+    /// @param settings see [Cluster#nodeSettings]
+    /// @param joinOptions the options that follow the address in the command that starts a new
+    ///   member
+    public record LocalNode(
+            @Nullable ArchiveService archive,
+            Supplier<List<HbaRuleRow>> hbaRules,
+            Map<String, String> settings,
+            Supplier<String> joinOptions) {}
 
-    /// Volatile: set once, by the thread that starts the node.
-    private volatile Map<String, String> nodeSettings = Map.of();
-
-    /// Volatile: set once, by the thread that starts the node.
-    private volatile @Nullable ArchiveService archive;
-
+    /// @param transport reaches every member, this one included
     public NodeCluster(
             Gateway gateway,
+            LocalNode local,
+            MemberPoll.Transport transport,
             EventLog eventLog,
             DigestCheck digestCheck,
             LogStatistics logStatistics) {
         this.gateway = gateway;
+        this.local = local;
+        this.transport = transport;
         statuses = new NodeStatuses(gateway, past);
         this.logStatistics = logStatistics;
         this.digestCheck = digestCheck;
@@ -99,52 +102,29 @@ public final class NodeCluster implements Cluster {
         return gateway.membership().isReplica(gateway.status().self());
     }
 
-    /// Sets the source of `pg_hba_file_rules`.
-    public void setHbaRules(Supplier<List<HbaRuleRow>> shown) {
-        rules = shown;
-    }
-
-    public void setArchive(ArchiveService service) {
-        archive = service;
-    }
-
     @Override
     public @Nullable ArchiveService archive() {
-        return archive;
-    }
-
-    public void setNodeSettings(Map<String, String> values) {
-        nodeSettings = values;
+        return local.archive;
     }
 
     @Override
     public Map<String, String> nodeSettings() {
-        return nodeSettings;
-    }
-
-    /// Sets the options that follow the address in the command that starts a new member.
-    public void setJoinOptions(Supplier<String> options) {
-        joinOptions = options;
-    }
-
-    /// Sets how requests reach the members.
-    public void setTransport(MemberPoll.Transport asked) {
-        transport = asked;
+        return local.settings;
     }
 
     @Override
-    public SortedMap<String, byte[]> askSessions(byte[] question) {
-        return ask(gateway.membership().members(), question);
+    public SortedMap<String, byte[]> ask(MemberRequest request) {
+        return ask(gateway.membership().members(), request);
     }
 
     @Override
-    public byte[] askSessions(String member, byte[] question) {
-        return ask(List.of(member(member)), question).getOrDefault(member, MemberPoll.NO_ANSWER);
+    public byte[] ask(String member, MemberRequest request) {
+        return ask(List.of(member(member)), request).getOrDefault(member, MemberPoll.NO_ANSWER);
     }
 
-    private SortedMap<String, byte[]> ask(List<Member> members, byte[] question) {
+    private SortedMap<String, byte[]> ask(List<Member> members, MemberRequest request) {
         try {
-            return MemberPoll.ask(members, transport, question, ASK_TIMEOUT);
+            return MemberPoll.ask(members, transport, request, ASK_TIMEOUT);
         } catch (InterruptedException _) {
             throw stopped();
         }
@@ -152,7 +132,7 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<HbaRuleRow> hbaRules() {
-        return rules.get();
+        return local.hbaRules.get();
     }
 
     @Override
@@ -195,7 +175,7 @@ public final class NodeCluster implements Cluster {
                             .filter(r -> r.applied() >= 0)
                             .map(MemberReport::member)
                             .toList();
-            var progress = MemberPoll.ask(up, transport, LocalProgress.request(), ASK_TIMEOUT);
+            var progress = MemberPoll.ask(up, transport, new LogProgress(), ASK_TIMEOUT);
             samplePosition();
             return reports.stream()
                     .map(r ->
@@ -207,26 +187,16 @@ public final class NodeCluster implements Cluster {
         }
     }
 
-    /// Returns the handler of the requests that members send through [#setTransport].
+    /// Returns this node's answer to [LogProgress].
     ///
     /// @param isCopying whether this node is fetching a checkpoint from the leader
-    /// @param sessions handles the requests about sessions
-    public UnaryOperator<byte[]> requestHandler(
-            ReplayControl replay, BooleanSupplier isCopying, UnaryOperator<byte[]> sessions) {
-        return question ->
-                LocalProgress.isRequest(question)
-                        ? LocalProgress.of(
-                                        gateway,
-                                        replay.position(),
-                                        isCopying.getAsBoolean(),
-                                        applyRate.rate())
-                                .encode()
-                        : sessions.apply(question);
+    public byte[] reportProgress(ReplayControl replay, boolean isCopying) {
+        return LocalProgress.of(gateway, replay.position(), isCopying, applyRate.rate()).encode();
     }
 
     /// Returns the newest format that a member's running build reads; 0 if it does not answer.
     public int runningFormat(Member member) {
-        var response = ask(List.of(member), LocalProgress.request()).get(member.id().name());
+        var response = ask(List.of(member), new LogProgress()).get(member.id().name());
         var progress = LocalProgress.decode(response);
         return progress == null ? 0 : progress.format();
     }
@@ -281,7 +251,7 @@ public final class NodeCluster implements Cluster {
                         .find(gateway.status().self())
                         .map(Member::grpcAddress)
                         .orElse("HOST:PORT")
-                + joinOptions.get();
+                + local.joinOptions.get();
     }
 
     /// Removes the member before it announces the new one, so that a machine that returns with an

@@ -6,6 +6,7 @@ import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.cluster.DigestCheck;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.LogStatistics;
+import dev.mainstay.server.cluster.MemberPoll;
 import dev.mainstay.server.cluster.NodeCluster;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.FormatGate;
@@ -29,7 +30,6 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.session.monitor.JobView;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
@@ -45,13 +45,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The SQL side of a node: connects the engine to the gateway and to the PostgreSQL port. Its
-/// background work is in [SqlUpkeep].
+/// background work is in [SqlUpkeep], and [MemberRequestHandler] answers the other members.
 public final class SqlServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
     private static final int SESSIONS_MAX = 500;
 
-    /// How long to wait for another member's answer about its sessions.
+    /// How long to wait for another member's answer to a request.
     private static final long MEMBER_TIMEOUT_MILLIS = 1_000;
 
     /// How long a switchover may hold back lock requests. No transaction writes meanwhile.
@@ -124,21 +124,30 @@ public final class SqlServer implements AutoCloseable {
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log = new LogStatistics(dependencies.gauges, identity.entryDirectory(), store.times());
-        var cluster = new NodeCluster(gateway, eventLog, digestCheck, log);
-        describeNode(cluster, config, dependencies, rules);
+        var local = describeNode(config, dependencies, rules);
+        var cluster =
+                new NodeCluster(
+                        gateway,
+                        local,
+                        transport(identity, dependencies),
+                        eventLog,
+                        digestCheck,
+                        log);
         var engine = engine(gateway, dependencies.link, transactions, cluster);
         int number = CancelForwarder.number(identity.member());
         var catalogs = new CatalogStore(identity.member().name());
         var sessions = new Sessions(transactions, catalogs, engine, number, SESSIONS_MAX);
         var jobs = dependencies.jobs;
-        var requests = JobView.handler(jobs::statuses, ScanRangeCalls.handler(engine, sessions));
-        var answers = cluster.requestHandler(store.replay(), dependencies.isCopying, requests);
+        var requests =
+                new MemberRequestHandler(
+                        sessions,
+                        engine.rangeServer(sessions),
+                        jobs,
+                        () ->
+                                cluster.reportProgress(
+                                        store.replay(), dependencies.isCopying.getAsBoolean()));
         dependencies.remoteSessions.open(
-                service(gateway, dependencies, store, transactions, engine, answers));
-        cluster.setTransport((member, question) ->
-                member.id().equals(identity.member())
-                        ? answers.apply(question)
-                        : dependencies.link.sessions(member, question, MEMBER_TIMEOUT_MILLIS));
+                service(gateway, dependencies, store, transactions, engine, requests::answer));
         accounts.open(sessions);
         var others = new CancelForwarder(gateway::membership, identity.member());
         var port = openPort(config, sessions, authenticators, rules, others);
@@ -153,15 +162,21 @@ public final class SqlServer implements AutoCloseable {
         return server;
     }
 
-    private static void describeNode(
-            NodeCluster cluster,
-            NodeConfig config,
-            Dependencies dependencies,
-            @Nullable HbaFile rules) {
-        cluster.setArchive(dependencies.archiver.service());
-        cluster.setHbaRules(() -> HbaFileRules.of(rules));
-        cluster.setNodeSettings(config.asPostgresSettings());
-        cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
+    private static NodeCluster.LocalNode describeNode(
+            NodeConfig config, Dependencies dependencies, @Nullable HbaFile rules) {
+        return new NodeCluster.LocalNode(
+                dependencies.archiver.service(),
+                () -> HbaFileRules.of(rules),
+                config.asPostgresSettings(),
+                () -> ConfiguredTls.joinOptions(config));
+    }
+
+    private static MemberPoll.Transport transport(Identity identity, Dependencies dependencies) {
+        return (member, request) ->
+                member.id().equals(identity.member())
+                        ? dependencies.remoteSessions.answerLocally(request.encode())
+                        : dependencies.link.sessions(
+                                member, request.encode(), MEMBER_TIMEOUT_MILLIS);
     }
 
     private static SqlEngine engine(

@@ -24,6 +24,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.Isolation;
@@ -56,6 +57,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -107,7 +109,11 @@ class SqlReplicationTest {
     /// Serves the other members' SQL requests, as a node does.
     private static NodeCluster serve(LiveMember member, GatewayStore store) {
         var cluster = cluster(member);
-        var answers = cluster.requestHandler(store.replay(), () -> false, _ -> new byte[1]);
+        UnaryOperator<byte[]> answers =
+                request ->
+                        MemberRequest.decode(request) instanceof MemberRequest.LogProgress
+                                ? cluster.reportProgress(store.replay(), false)
+                                : new byte[1];
         member.remoteSessions()
                 .open(
                         new RemoteSessionService.Service(
@@ -120,10 +126,6 @@ class SqlReplicationTest {
                                 () -> store.open(Recency.STRICT),
                                 _ -> null,
                                 store::awaitTerm));
-        cluster.setTransport((other, question) ->
-                other.id().equals(member.id())
-                        ? answers.apply(question)
-                        : member.leader().sessions(other, question, 1_000));
         return cluster;
     }
 
@@ -351,6 +353,11 @@ class SqlReplicationTest {
     private static NodeCluster cluster(LiveMember member) {
         return new NodeCluster(
                 member.gateway(),
+                new NodeCluster.LocalNode(null, List::of, Map.of(), () -> ""),
+                (other, request) ->
+                        other.id().equals(member.id())
+                                ? member.remoteSessions().answerLocally(request.encode())
+                                : member.leader().sessions(other, request.encode(), 1_000),
                 new EventLog(member.gateway(), () -> -1, () -> LeadershipOffer.NONE),
                 new DigestCheck(member.gateway(), () -> {}),
                 new LogStatistics(member.log()::gauges, Path.of(""), new CommitTimes()));

@@ -112,14 +112,14 @@ public interface Cluster {
         return List.of();
     }
 
-    /// Sends a request about sessions to all members, this one included. Returns the replies by
-    /// member name; a member that does not respond within a second has an empty reply.
-    default SortedMap<String, byte[]> askSessions(byte[] question) {
+    /// Sends a request to all members, this one included. Returns the replies by member name; a
+    /// member that does not respond within a second has an empty reply.
+    default SortedMap<String, byte[]> ask(MemberRequest request) {
         return new TreeMap<>();
     }
 
-    /// Sends a request about sessions to one member. Fails with 42704 if there is no such member.
-    byte[] askSessions(String member, byte[] question);
+    /// Sends a request to one member. Fails with 42704 if there is no such member.
+    byte[] ask(String member, MemberRequest request);
 
     /// Returns this node's host-based authentication rules, in order.
     default List<HbaRuleRow> hbaRules() {

@@ -13,6 +13,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.service.TableActivity;
@@ -47,8 +48,8 @@ public interface Engine {
     /// Creates the monitoring views of a new session.
     ServerRows views(SessionContext session);
 
-    /// Answers a request about this node's sessions; no rows if this build does not know it.
-    List<Map<String, @Nullable Object>> answer(Sessions sessions, String question);
+    /// Answers a request about this node's sessions.
+    List<Map<String, @Nullable Object>> answer(Sessions sessions, AboutSessions request);
 
     /// Returns this node's counters for the tables of a database.
     TableActivity activity(int databaseOid);

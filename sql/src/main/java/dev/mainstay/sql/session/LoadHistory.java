@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// This node's rows of `ha.load_history`: its load during the last ten minutes. Thread-safe.
 public final class LoadHistory {
 
-    /// The request by which another member asks for the rows.
-    public static final String REQUEST = "load_history";
-
     private static final long STEP_MICROS = 2_000_000;
     private static final int STEPS_KEPT = 300;
 

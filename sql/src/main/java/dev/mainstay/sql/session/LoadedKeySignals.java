@@ -2,20 +2,16 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.txn.LoadLocks;
 import dev.mainstay.sql.txn.owner.LoadedKeys;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Tells all members where a converting `EmptyTableLoad` keeps its [LoadedKeys]. A request is a
-/// verb, followed by pairs of storage numbers: an index's own, and that of its loaded keys.
+/// Tells all members where a converting `EmptyTableLoad` keeps its [LoadedKeys].
 public final class LoadedKeySignals {
-
-    private static final String ADD = "add-loaded-keys";
-    private static final String WITHDRAW = "withdraw-loaded-keys";
 
     private final SessionContext context;
     private final Map<Integer, Integer> storages = new HashMap<>();
@@ -49,43 +45,28 @@ public final class LoadedKeySignals {
             return false;
         }
         new LoadLocks(context.transaction()).storeKeys(storages.values());
-        return send(ADD);
+        return send(true);
     }
 
     public void withdraw() {
         if (areKeysEnough) {
-            var _ = send(WITHDRAW);
+            var _ = send(false);
         }
     }
 
     /// Returns whether every member has confirmed the request.
-    private boolean send(String verb) {
-        var request = new StringBuilder(verb);
-        storages.forEach(
-                (own, loaded) -> request.append(' ').append(own).append(' ').append(loaded));
-        var _ = handle(context.node, request.toString());
-        var bytes = request.toString().getBytes(StandardCharsets.UTF_8);
-        return context.engineServices.cluster().askSessions(bytes).values().stream()
-                .allMatch(reply -> reply.length > 0 && !MemberRows.decode(reply).isEmpty());
-    }
-
-    public static boolean isRequest(String question) {
-        return question.startsWith(ADD) || question.startsWith(WITHDRAW);
+    private boolean send(boolean isAdded) {
+        var request = new MemberRequest.LoadedKeys(isAdded, storages);
+        var _ = handle(context.node, request);
+        return context.engineServices.cluster().ask(request).values().stream()
+                .noneMatch(reply -> MemberRows.decode(reply).isEmpty());
     }
 
     /// Serves a request, and confirms it with a row. Any thread.
-    public static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
+    public static List<Map<String, @Nullable Object>> handle(
+            Sessions sessions, MemberRequest.LoadedKeys request) {
         var keys = sessions.transactions().lockOwners().loadedKeys;
-        var words = question.split(" ", -1);
-        for (int i = 1; i + 1 < words.length; i += 2) {
-            int own = Integer.parseInt(words[i]);
-            int loaded = Integer.parseInt(words[i + 1]);
-            if (words[0].equals(ADD)) {
-                keys.add(own, loaded);
-            } else {
-                keys.withdraw(own, loaded);
-            }
-        }
+        request.storages().forEach(request.isAdded() ? keys::add : keys::withdraw);
         return List.of(Map.of("done", true));
     }
 }

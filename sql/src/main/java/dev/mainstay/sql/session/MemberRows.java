@@ -2,6 +2,8 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import java.util.ArrayList;
@@ -42,16 +44,25 @@ public final class MemberRows {
         }
     }
 
+    /// Returns no rows for the empty reply of a member that has not answered.
     public static List<Map<String, @Nullable Object>> decode(byte[] told) {
         var in = new ByteSource(told);
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (long i = in.varint(); i > 0; i--) {
+        for (long i = told.length == 0 ? 0 : in.varint(); i > 0; i--) {
             var row = new HashMap<String, @Nullable Object>();
             for (long k = in.varint(); k > 0; k--) {
                 row.put(in.text(), read(in));
             }
             rows.add(row);
         }
+        return rows;
+    }
+
+    /// Asks all members, and returns the rows of those that answer in time.
+    static List<Map<String, @Nullable Object>> ofAllMembers(
+            Cluster cluster, MemberRequest request) {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        cluster.ask(request).values().forEach(reply -> rows.addAll(decode(reply)));
         return rows;
     }
 

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.MemberRequest.SessionReport;
 import dev.mainstay.sql.txn.Isolation;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The open transactions that may still write, with the ages of their snapshots, as of one moment.
 public final class OpenSnapshots {
-
-    public static final String REQUEST = "open snapshots";
-
-    /// Like [#REQUEST], but also announces a swap: see [AnnouncedSwaps].
-    public static final String SWAP_REQUEST = "open snapshots before a swap";
 
     private static final String DATABASE = "database";
     private static final String IS_FIXED = "is_fixed";
@@ -32,32 +27,28 @@ public final class OpenSnapshots {
 
     /// Asks all members, and does without those that do not answer within a second.
     public static OpenSnapshots ofCluster(Sessions sessions, Cluster cluster) {
-        return ask(REQUEST, sessions, cluster);
+        return ask(SessionReport.OPEN_SNAPSHOTS, sessions, cluster);
     }
 
     /// Like [#ofCluster], and announces a swap to the members.
     public static OpenSnapshots beforeSwap(Sessions sessions, Cluster cluster) {
-        return ask(SWAP_REQUEST, sessions, cluster);
+        return ask(SessionReport.OPEN_SNAPSHOTS_BEFORE_SWAP, sessions, cluster);
     }
 
-    private static OpenSnapshots ask(String request, Sessions sessions, Cluster cluster) {
-        var rows = new ArrayList<Map<String, @Nullable Object>>();
-        for (var reply : cluster.askSessions(request.getBytes(StandardCharsets.UTF_8)).values()) {
-            rows.addAll(reply.length == 0 ? List.of() : MemberRows.decode(reply));
-        }
-        rows.addAll(answer(sessions, request));
+    private static OpenSnapshots ask(SessionReport request, Sessions sessions, Cluster cluster) {
+        var rows = MemberRows.ofAllMembers(cluster, request);
+        rows.addAll(sessions.answer(request));
         return new OpenSnapshots(rows);
     }
 
-    /// Answers [#REQUEST] or [#SWAP_REQUEST]. Any thread.
-    public static List<Map<String, @Nullable Object>> answer(Sessions sessions, String request) {
-        if (request.equals(SWAP_REQUEST)) {
-            sessions.swaps.announce();
-        }
+    /// Announces a swap (see [AnnouncedSwaps]), and then returns [#rows]. Any thread.
+    public static List<Map<String, @Nullable Object>> rowsBeforeSwap(Sessions sessions) {
+        sessions.swaps.announce();
         return rows(sessions);
     }
 
-    private static List<Map<String, @Nullable Object>> rows(Sessions sessions) {
+    /// Returns a row for each such transaction of this node. Any thread.
+    public static List<Map<String, @Nullable Object>> rows(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
             var transaction = session.context().block.begun();

@@ -1,12 +1,13 @@
 package dev.mainstay.sql.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.BackendSignals;
+import dev.mainstay.sql.service.MemberRequest.AboutSessions;
+import dev.mainstay.sql.service.MemberRequest.SessionReport;
+import dev.mainstay.sql.service.MemberRequest.SignalSession;
 import dev.mainstay.support.Backoff;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -23,8 +24,6 @@ public final class SessionSignals implements BackendSignals {
     /// The role `pg_signal_backend`.
     private static final int SIGNAL_BACKEND = 4200;
 
-    private static final String ACTIVITY = "pg_stat_activity";
-
     /// PostgreSQL waits as long for the sessions of a database to end.
     private static final Duration UNUSED_TIMEOUT = Duration.ofSeconds(5);
 
@@ -39,13 +38,13 @@ public final class SessionSignals implements BackendSignals {
 
     @Override
     public boolean send(Signal signal, @Nullable String member, int processId) {
-        for (var row : ask(member, ACTIVITY)) {
+        for (var row : ask(member, SessionReport.ACTIVITY)) {
             if (row.get("pid") instanceof Integer id && id == processId) {
                 checkAllowed(signal, MemberRows.roleOf(row, context.view()));
                 context.attempt.forbid();
                 context.client.audit(
                         new AuditedChange(signal + " SESSION", Integer.toString(processId)));
-                return !ask(member, signal + " " + processId).isEmpty();
+                return !ask(member, new SignalSession(signal, processId)).isEmpty();
             }
         }
         return false;
@@ -62,8 +61,8 @@ public final class SessionSignals implements BackendSignals {
             }
             if (terminates) {
                 others.forEach(other -> checkAllowed(Signal.TERMINATE, other.role));
-                others.forEach(
-                        other -> ask(other.member, Signal.TERMINATE + " " + other.processId));
+                others.forEach(other ->
+                        ask(other.member, new SignalSession(Signal.TERMINATE, other.processId)));
             }
             var _ = deadline.park(backoff.next());
             Interrupts.check();
@@ -88,22 +87,20 @@ public final class SessionSignals implements BackendSignals {
         context.env
                 .engine()
                 .cluster()
-                .askSessions(ACTIVITY.getBytes(UTF_8))
-                .forEach((member, told) -> {
-                    if (told.length > 0) {
-                        MemberRows.decode(told).forEach(row -> add.accept(member, row));
-                    }
-                });
-        ask(null, ACTIVITY).forEach(row -> add.accept(null, row));
+                .ask(SessionReport.ACTIVITY)
+                .forEach((member, told) ->
+                        MemberRows.decode(told).forEach(row -> add.accept(member, row)));
+        ask(null, SessionReport.ACTIVITY).forEach(row -> add.accept(null, row));
         found.remove(context.processId);
         return List.copyOf(found.values());
     }
 
-    private List<Map<String, @Nullable Object>> ask(@Nullable String member, String question) {
+    private List<Map<String, @Nullable Object>> ask(
+            @Nullable String member, AboutSessions request) {
         if (member == null) {
-            return context.engine().answer(context.node, question);
+            return context.node.answer(request);
         }
-        var told = context.env.engine().cluster().askSessions(member, question.getBytes(UTF_8));
+        var told = context.env.engine().cluster().ask(member, request);
         if (told.length == 0) {
             throw new SqlException(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -113,16 +110,14 @@ public final class SessionSignals implements BackendSignals {
     }
 
     /// Executes a request from [#send]. Returns one row if the session was found.
-    public static List<Map<String, @Nullable Object>> handle(Sessions sessions, String question) {
-        var words = question.split(" ", -1);
-        if (words.length != 2 || !words[1].matches("[0-9]{1,10}")) {
-            return List.of();
-        }
-        int id = (int) Long.parseLong(words[1]);
+    public static List<Map<String, @Nullable Object>> handle(
+            Sessions sessions, SignalSession request) {
+        int id = request.processId();
         boolean isFound =
-                words[0].equals(Signal.CANCEL.name())
-                        ? sessions.cancel(id)
-                        : words[0].equals(Signal.TERMINATE.name()) && sessions.terminate(id);
+                switch (request.signal()) {
+                    case CANCEL -> sessions.cancel(id);
+                    case TERMINATE -> sessions.terminate(id);
+                };
         return isFound ? List.of(Map.of("pid", id)) : List.of();
     }
 

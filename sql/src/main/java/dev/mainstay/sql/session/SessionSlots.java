@@ -6,6 +6,7 @@ import dev.mainstay.sql.decode.LogicalDecoder;
 import dev.mainstay.sql.decode.SlotChanges;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.MemberRequest.SessionReport;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -36,9 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// it reads or changes the slot, and those of its temporary slots until it drops them. Belongs to
 /// the session's thread; any thread may call [#activeNames].
 public final class SessionSlots implements ReplicationSlots {
-
-    /// The request with which a member asks for the slots that sessions use.
-    public static final String REQUEST = "active slots";
 
     /// How long to wait for a slot that is in use. Its last client may have left a moment ago.
     private static final Duration PATIENCE = Duration.ofMillis(500);
@@ -78,13 +76,9 @@ public final class SessionSlots implements ReplicationSlots {
     /// Returns the process ids of the sessions that use slots, on all members that answer.
     private Map<String, Integer> activeProcesses() {
         var rows = activeRows(context.node);
-        for (var reply :
-                context.engineServices
-                        .cluster()
-                        .askSessions(REQUEST.getBytes(StandardCharsets.UTF_8))
-                        .values()) {
-            rows.addAll(reply.length == 0 ? List.of() : MemberRows.decode(reply));
-        }
+        rows.addAll(
+                MemberRows.ofAllMembers(
+                        context.engineServices.cluster(), SessionReport.ACTIVE_SLOTS));
         var processes = new HashMap<String, Integer>();
         for (var row : rows) {
             if (row.get("slot") instanceof String name && row.get("pid") instanceof Integer id) {

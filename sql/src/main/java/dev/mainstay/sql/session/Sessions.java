@@ -7,12 +7,12 @@ import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
+import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.session.notify.NotificationBroadcast;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.statemachine.Feature;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The sessions of one node, and the state that they share. Thread-safe.
 public final class Sessions implements Backends, AutoCloseable {
@@ -318,9 +319,9 @@ public final class Sessions implements Backends, AutoCloseable {
         return times;
     }
 
-    /// Serves another member's request about these sessions; see [Cluster#askSessions].
-    public byte[] serveRequest(byte[] question) {
-        return MemberRows.encode(engine.answer(this, new String(question, StandardCharsets.UTF_8)));
+    /// Answers a request about these sessions, from this member or another. Any thread.
+    public List<Map<String, @Nullable Object>> answer(AboutSessions request) {
+        return engine.answer(this, request);
     }
 
     @Override

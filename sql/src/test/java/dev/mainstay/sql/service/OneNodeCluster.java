@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.session.MemberRows;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -110,8 +111,11 @@ public record OneNodeCluster(
     }
 
     @Override
-    public byte[] askSessions(String member, byte[] question) {
-        return sessions.get().serveRequest(question);
+    public byte[] ask(String member, MemberRequest request) {
+        return MemberRows.encode(
+                MemberRequest.decode(request.encode()) instanceof MemberRequest.AboutSessions known
+                        ? sessions.get().answer(known)
+                        : List.of());
     }
 
     @Override

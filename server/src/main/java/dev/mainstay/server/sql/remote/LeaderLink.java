@@ -153,7 +153,8 @@ public final class LeaderLink implements AutoCloseable {
                         .in());
     }
 
-    /// Asks any member about its sessions. Throws [LostException] if it does not answer in time.
+    /// Sends an encoded `MemberRequest`. Throws [LostException] if the member does not answer in
+    /// time.
     public byte[] sessions(Member member, byte[] request, long millis) {
         return streamToMember(member)
                 .call(LinkProtocol.Op.SESSIONS, out -> out.raw(request), millis)

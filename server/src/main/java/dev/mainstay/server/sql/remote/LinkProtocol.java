@@ -65,7 +65,7 @@ final class LinkProtocol {
         VIEW('v'),
         /// Asks any member for its progress.
         PROGRESS('p'),
-        /// Asks any member what its sessions are doing.
+        /// Carries a `MemberRequest` to any member.
         SESSIONS('s'),
 
         // The following requests need `Feature.LOCK_TERMS`.

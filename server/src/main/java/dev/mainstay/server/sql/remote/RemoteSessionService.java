@@ -27,7 +27,7 @@ public final class RemoteSessionService {
     /// @param commitAwaited called when another node is waiting for this node's commits
     /// @param progress this member's progress
     /// @param revision the newest revision applied here
-    /// @param sessions handles requests about this node's sessions
+    /// @param sessions answers an encoded `MemberRequest`
     /// @param exported finds a snapshot that a local transaction has exported
     /// @param recovery reclaims this node's locks from the leader of a term
     public record Service(
@@ -55,6 +55,12 @@ public final class RemoteSessionService {
 
     public void open(Service service) {
         this.service = service;
+    }
+
+    /// Answers a request that this node sends to itself. The answer is empty before [#open].
+    public byte[] answerLocally(byte[] request) {
+        var present = service;
+        return present == null ? new byte[0] : present.sessions().apply(request);
     }
 
     /// Closes old views that other nodes read here, since they keep this node's disk from freeing

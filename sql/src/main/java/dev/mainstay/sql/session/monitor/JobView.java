@@ -3,36 +3,26 @@ package dev.mainstay.sql.session.monitor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.JobStatus;
+import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.session.MemberRows;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Builds `ha.jobs`, and what `ha.health` says about jobs, from the reports of the members.
 public final class JobView {
 
-    static final String REQUEST = "jobs";
-
-    private static final byte[] REQUEST_BYTES = REQUEST.getBytes(StandardCharsets.UTF_8);
     private static final long EPOCH_MILLIS = 946_684_800_000L;
 
     private JobView() {}
 
-    /// Returns a handler that reports this node's jobs, and passes all other requests on.
-    public static UnaryOperator<byte[]> handler(
-            Supplier<List<JobStatus>> jobs, UnaryOperator<byte[]> others) {
-        return request ->
-                Arrays.equals(request, REQUEST_BYTES)
-                        ? MemberRows.encode(jobs.get().stream().map(JobView::row).toList())
-                        : others.apply(request);
+    /// Returns the answer to [MemberRequest.JobStates].
+    public static byte[] report(List<JobStatus> jobs) {
+        return MemberRows.encode(jobs.stream().map(JobView::row).toList());
     }
 
     private static Map<String, @Nullable Object> row(JobStatus job) {
@@ -71,7 +61,8 @@ public final class JobView {
 
     /// Returns a sentence for each job of these members that needs attention. Every role may read
     /// the sentences.
-    static List<String> problems(List<String> members, BiFunction<String, byte[], byte[]> ask) {
+    static List<String> problems(
+            List<String> members, BiFunction<String, MemberRequest, byte[]> ask) {
         var problems = new ArrayList<String>();
         for (var member : members) {
             for (var job : rowsOf(member, ask)) {
@@ -86,10 +77,9 @@ public final class JobView {
     }
 
     private static List<Map<String, @Nullable Object>> rowsOf(
-            String member, BiFunction<String, byte[], byte[]> ask) {
+            String member, BiFunction<String, MemberRequest, byte[]> ask) {
         try {
-            var answer = ask.apply(member, REQUEST_BYTES);
-            return answer.length == 0 ? List.of() : MemberRows.decode(answer);
+            return MemberRows.decode(ask.apply(member, new MemberRequest.JobStates()));
         } catch (SqlException e) {
             if (e.state() != SqlState.UNDEFINED_OBJECT) {
                 throw e;

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// node's sessions. The store has no blocks, so the columns `blocks_*` count rows as `tuples_*` do.
 final class ProgressViews {
 
-    /// The request by which another member asks for [#tasks].
-    static final String REQUEST = "ha.progress";
-
     private final SessionContext context;
 
     ProgressViews(SessionContext context) {

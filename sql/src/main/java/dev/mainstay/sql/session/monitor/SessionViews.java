@@ -5,10 +5,11 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Backends.Activity;
+import dev.mainstay.sql.service.MemberRequest;
+import dev.mainstay.sql.service.MemberRequest.SessionReport;
 import dev.mainstay.sql.service.ServerRows;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.session.CommitWait;
-import dev.mainstay.sql.session.LoadHistory;
 import dev.mainstay.sql.session.LoadedKeySignals;
 import dev.mainstay.sql.session.MemberRows;
 import dev.mainstay.sql.session.OpenSnapshots;
@@ -22,7 +23,6 @@ import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,15 +58,18 @@ public final class SessionViews implements ServerRows {
             case "pg_prepared_statements" -> preparedStatements();
             case "pg_stat_activity" -> completed(activities(context.node));
             case "pg_stat_replication" -> completed(senders());
-            case "ha.activity" -> completed(fromAllMembers("pg_stat_activity"));
+            case "ha.activity" -> completed(fromAllMembers(SessionReport.ACTIVITY));
             case "ha.load_history" -> loadHistory();
             case "ha.jobs" ->
-                    JobView.visible(fromAllMembers(JobView.REQUEST), context.state.isSuperuser());
+                    JobView.visible(
+                            fromAllMembers(new MemberRequest.JobStates()),
+                            context.state.isSuperuser());
             case "ha.progress" ->
-                    new ProgressViews(context).visible(fromAllMembers(ProgressViews.REQUEST));
-            case "ha.locks" -> fromAllMembers("pg_locks");
+                    new ProgressViews(context)
+                            .visible(fromAllMembers(SessionReport.RUNNING_COMMANDS));
+            case "ha.locks" -> fromAllMembers(SessionReport.LOCKS);
             case "ha.pg_stat_statements" -> visible(context.node.statements.rows());
-            case "ha.stat_statements" -> visible(fromAllMembers("pg_stat_statements"));
+            case "ha.stat_statements" -> visible(fromAllMembers(SessionReport.STATEMENTS));
             case "pg_stat_progress_copy" -> new ProgressViews(context).rows(true);
             case "pg_stat_progress_create_index" -> new ProgressViews(context).rows(false);
             case "pg_stat_ssl" -> encryption();
@@ -90,7 +93,7 @@ public final class SessionViews implements ServerRows {
 
     @Override
     public List<String> jobProblems(List<String> members) {
-        return JobView.problems(members, context.env.engine().cluster()::askSessions);
+        return JobView.problems(members, context.env.engine().cluster()::ask);
     }
 
     private Map<String, @Nullable Object> archiver() {
@@ -111,7 +114,7 @@ public final class SessionViews implements ServerRows {
     }
 
     private List<Map<String, @Nullable Object>> loadHistory() {
-        var rows = fromAllMembers(LoadHistory.REQUEST);
+        var rows = fromAllMembers(SessionReport.LOAD_HISTORY);
         if (!context.state.isMemberOf(READ_ALL_STATS)) {
             rows.forEach(row -> row.remove("disk_free_bytes"));
         }
@@ -157,32 +160,30 @@ public final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// Returns the rows for a request; none if this build does not know the request.
-    public static List<Map<String, @Nullable Object>> rowsFor(Sessions sessions, String question) {
-        return switch (question) {
-            case "pg_stat_activity" -> activities(sessions);
-            case "pg_locks" -> new LockView(sessions, null).rows();
-            case "pg_stat_statements" -> sessions.statements.shortRows();
-            case LoadHistory.REQUEST -> sessions.load().rows();
-            case ProgressViews.REQUEST -> ProgressViews.tasks(sessions);
-            case OpenSnapshots.REQUEST, OpenSnapshots.SWAP_REQUEST ->
-                    OpenSnapshots.answer(sessions, question);
-            case SessionSlots.REQUEST -> SessionSlots.activeRows(sessions);
-            case String _ when LoadedKeySignals.isRequest(question) ->
-                    LoadedKeySignals.handle(sessions, question);
-            default ->
-                    SubscriptionSignals.isRequest(question)
-                            ? SubscriptionSignals.handle(sessions, question)
-                            : SessionSignals.handle(sessions, question);
+    /// Answers a request about this node's sessions.
+    public static List<Map<String, @Nullable Object>> rowsFor(
+            Sessions sessions, MemberRequest.AboutSessions request) {
+        return switch (request) {
+            case SessionReport.ACTIVITY -> activities(sessions);
+            case SessionReport.LOCKS -> new LockView(sessions, null).rows();
+            case SessionReport.STATEMENTS -> sessions.statements.shortRows();
+            case SessionReport.SUBSCRIPTIONS -> SubscriptionSignals.handle(sessions, request);
+            case SessionReport.LOAD_HISTORY -> sessions.load().rows();
+            case SessionReport.RUNNING_COMMANDS -> ProgressViews.tasks(sessions);
+            case SessionReport.ACTIVE_SLOTS -> SessionSlots.activeRows(sessions);
+            case SessionReport.OPEN_SNAPSHOTS -> OpenSnapshots.rows(sessions);
+            case SessionReport.OPEN_SNAPSHOTS_BEFORE_SWAP -> OpenSnapshots.rowsBeforeSwap(sessions);
+            case MemberRequest.SignalSession signal -> SessionSignals.handle(sessions, signal);
+            case MemberRequest.StopSubscription stop -> SubscriptionSignals.handle(sessions, stop);
+            case MemberRequest.LoadedKeys keys -> LoadedKeySignals.handle(sessions, keys);
         };
     }
 
     /// Collects a view's rows from all members. A member that does not respond gets one row with
     /// only its name.
-    private List<Map<String, @Nullable Object>> fromAllMembers(String relation) {
+    private List<Map<String, @Nullable Object>> fromAllMembers(MemberRequest request) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        var cluster = context.env.engine().cluster();
-        var answers = cluster.askSessions(relation.getBytes(StandardCharsets.UTF_8));
+        var answers = context.env.engine().cluster().ask(request);
         answers.forEach((member, told) -> {
             var known = told.length == 0 ? List.of(noRow()) : MemberRows.decode(told);
             for (var row : known) {

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session.monitor;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.service.JobStatus;
@@ -15,13 +14,7 @@ class JobViewTest {
     private static final JobStatus.Failure ERROR = new JobStatus.Failure(1, "22P02", "a secret");
 
     private final byte[] report =
-            JobView.handler(
-                            () ->
-                                    List.of(
-                                            job("lasting", State.FAILING),
-                                            job("passing", State.RETRYING)),
-                            _ -> new byte[0])
-                    .apply(JobView.REQUEST.getBytes(UTF_8));
+            JobView.report(List.of(job("lasting", State.FAILING), job("passing", State.RETRYING)));
 
     private static JobStatus job(String name, State state) {
         return new JobStatus(name, false, state, 1, 1, 0, 1, 1, ERROR);
