@@ -25,7 +25,7 @@ final class CatalogUpdateRows implements Rows {
     CatalogUpdateRows(
             Plan.Statement statement, Plan.Modify plan, Execution execution, DdlContext ddl) {
         var table = plan.table();
-        if (!execution.env().session().backend().isSuperuser()) {
+        if (!execution.env().session().identity().isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table " + table.name());
         }

@@ -104,7 +104,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
             return null;
         }
         AccessControl.check(
-                env.catalog(), env.session().backend().currentRole(), policies.accesses());
+                env.catalog(), env.session().identity().currentRole(), policies.accesses());
         var plan =
                 Planner.plan(
                         VisibleRows.query(conditions, past), new SessionPlanContext(env, tables));

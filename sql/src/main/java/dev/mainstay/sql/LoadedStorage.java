@@ -39,7 +39,7 @@ record LoadedStorage(
     @Override
     public boolean tryInstall(Runnable beginStatement) {
         var transaction = ddl.transaction();
-        int mark = transaction.mark();
+        int mark = transaction.savepoints().mark();
         boolean isInstalled = false;
         if (transaction.tables().lock(original.oid(), TableLockMode.EXCLUSIVE, LockWait.NEVER)) {
             beginStatement.run();
@@ -48,9 +48,9 @@ record LoadedStorage(
                             && StorageSwap.install(original, table, ddl);
         }
         if (!isInstalled) {
-            transaction.rollbackTo(mark);
+            transaction.savepoints().rollbackTo(mark);
         }
-        transaction.release(mark);
+        transaction.savepoints().release(mark);
         return isInstalled;
     }
 

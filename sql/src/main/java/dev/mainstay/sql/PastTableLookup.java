@@ -158,7 +158,7 @@ final class PastTableLookup implements PastTables {
     /// Resolves `search_path` in a past catalog, since its schemas may have been dropped or
     /// replaced.
     private List<Integer> searchPath(CatalogView then) {
-        int role = work.env().session().backend().currentRole();
+        int role = work.env().session().identity().currentRole();
         var user = then.role(role);
         var names = NameList.parse(work.settings().get("search_path"));
         var path = new ArrayList<>(List.of(BuiltInObjects.PG_CATALOG));

@@ -468,7 +468,7 @@ public final class SqlEngine implements Engine {
         var policies = new PolicyRewrite(work.env());
         policies.apply(query);
         AccessControl.check(
-                catalog, work.env().session().backend().currentRole(), policies.accesses());
+                catalog, work.env().session().identity().currentRole(), policies.accesses());
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
         accesses.addAll(policies.accesses());
         var locks = StatementLocks.of(accesses, catalog);

@@ -237,7 +237,7 @@ final class StatementPlanner {
         }
         check(planned.schemas(), planned.routines(), env);
         AccessControl.check(
-                env.catalog(), env.session().backend().currentRole(), planned.accesses());
+                env.catalog(), env.session().identity().currentRole(), planned.accesses());
         var generic = planned.usablePlan();
         if (!generic.isReadOnly() && env.catalog().pastRevision() != 0) {
             throw AsOfSetting.readOnly(
@@ -295,7 +295,8 @@ final class StatementPlanner {
         for (int oid : routines) {
             var routine = catalog.routine(oid);
             if (routine != null) {
-                AccessControl.checkExecute(catalog, env.session().backend().currentRole(), routine);
+                AccessControl.checkExecute(
+                        catalog, env.session().identity().currentRole(), routine);
             }
         }
         for (int schema : schemas) {

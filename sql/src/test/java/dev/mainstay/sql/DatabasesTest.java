@@ -8,6 +8,7 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionStartup;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
@@ -45,7 +46,7 @@ class DatabasesTest {
         var role = Objects.requireNonNull(node.currentCatalog().role(user));
         var session = node.open(new Login(user, role.isSuperuser(), name), client);
         open.add(session);
-        session.begin(role, Map.of());
+        new SessionStartup(session).begin(role, Map.of());
         return session;
     }
 

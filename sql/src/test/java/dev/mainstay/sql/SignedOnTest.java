@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionStartup;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -38,7 +39,7 @@ class SignedOnTest {
         var role = Objects.requireNonNull(catalog.role(user));
         var session = sessions.open(new Login(user, role.isSuperuser(), "postgres"), client);
         open.add(session);
-        session.begin(role, Map.of());
+        new SessionStartup(session).begin(role, Map.of());
         return session;
     }
 

@@ -9,6 +9,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionStartup;
 import dev.mainstay.sql.session.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -156,10 +157,10 @@ final class PgConnection implements Runnable {
         try (var session = port.openSession(this, login, client, startup.isReplication())) {
             client.open(session, login);
             if (startup.isReplication()) {
-                session.beginReplication(role);
+                new SessionStartup(session).beginReplication(role);
                 client.allowStreams(new ReplicationStream(in, out, incoming, waiting, this::close));
             }
-            session.begin(role, startup.parameters());
+            new SessionStartup(session).begin(role, startup.parameters());
             port.remember(session.processId(), this);
             try {
                 reportSettings(session);

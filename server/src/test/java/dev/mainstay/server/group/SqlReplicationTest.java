@@ -336,7 +336,7 @@ class SqlReplicationTest {
             var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
             try {
                 transaction.beginStatement(false);
-                transaction.lock(row(number), RowLockMode.UPDATE, LockWait.BLOCK);
+                transaction.keyLocks().lock(row(number), RowLockMode.UPDATE, LockWait.BLOCK);
                 transaction.readSet().expectAbsent(row(number));
                 transaction.put(row(number), new byte[] {1});
                 long id = transaction.id();

@@ -183,7 +183,7 @@ public final class AccessControl {
             return;
         }
         var schema = catalog.namespace(namespace);
-        if (schema != null && !mayUse(catalog, env.session().backend().currentRole(), schema)) {
+        if (schema != null && !mayUse(catalog, env.session().identity().currentRole(), schema)) {
             throw denied("schema", schema.name());
         }
     }

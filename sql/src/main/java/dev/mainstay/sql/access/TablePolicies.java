@@ -75,7 +75,7 @@ public final class TablePolicies {
 
     /// Refuses COPY FROM for a restricted role, because COPY does not check the policies.
     public static void checkCopyFrom(Env env, Relation table) {
-        int user = env.session().backend().currentRole();
+        int user = env.session().identity().currentRole();
         if (isActive(env.catalog(), user, table)) {
             throw isOff(env)
                     ? affected(env.catalog(), user, table)
@@ -88,7 +88,7 @@ public final class TablePolicies {
 
     /// Refuses to apply a publisher's rows as a restricted role.
     public static void checkReplicateInto(Env env, Relation table) {
-        int user = env.session().backend().currentRole();
+        int user = env.session().identity().currentRole();
         if (isActive(env.catalog(), user, table)) {
             var role = env.catalog().role(user);
             throw new SqlException(

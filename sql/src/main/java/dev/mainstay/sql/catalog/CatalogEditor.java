@@ -109,7 +109,7 @@ public final class CatalogEditor {
     }
 
     private void lock(Key key, RowLockMode strength) {
-        transaction.lock(stored(key), strength, LockWait.BLOCK);
+        transaction.keyLocks().lock(stored(key), strength, LockWait.BLOCK);
         var newest = transaction.getNewest(stored(key));
         boolean isOwn = newest != null && newest.revision() == 0;
         var seen = isOwn ? null : transaction.getCommitted(stored(key));
@@ -221,13 +221,13 @@ public final class CatalogEditor {
         var fresh = NameKeys.of(next);
         for (var name : old) {
             if (!fresh.contains(name)) {
-                transaction.lock(stored(name), RowLockMode.UPDATE, LockWait.BLOCK);
+                transaction.keyLocks().lock(stored(name), RowLockMode.UPDATE, LockWait.BLOCK);
                 transaction.delete(stored(name));
             }
         }
         for (var name : fresh) {
             if (!old.contains(name)) {
-                transaction.lock(stored(name), RowLockMode.UPDATE, LockWait.BLOCK);
+                transaction.keyLocks().lock(stored(name), RowLockMode.UPDATE, LockWait.BLOCK);
                 if (isTakenByOthers(stored(name))) {
                     throw new CatalogChangedException();
                 }
@@ -248,7 +248,7 @@ public final class CatalogEditor {
     /// @param kind the object's `CatalogPrefix`; indexes share the names of relations
     public boolean isTaken(byte kind, int namespace, String name) {
         var key = stored(CatalogKeys.name(kind, namespace, name));
-        transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         if (transaction.getNewest(key) != null) {
             return true;
         }

@@ -85,7 +85,7 @@ public final class CatalogStore {
 
     /// Locks a role or a database against its drop. Returns false if it has been dropped already.
     public static boolean lockAgainstDrop(Transaction transaction, Key shared) {
-        transaction.lock(shared.bytes(), RowLockMode.KEY_SHARE, LockWait.BLOCK);
+        transaction.keyLocks().lock(shared.bytes(), RowLockMode.KEY_SHARE, LockWait.BLOCK);
         return decode(shared, transaction.getNewest(shared.bytes())) != null;
     }
 

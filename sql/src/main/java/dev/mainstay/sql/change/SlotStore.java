@@ -143,7 +143,7 @@ public final class SlotStore {
 
     /// Drops the logical slots of a database as a part of the caller's transaction.
     public void dropAllOf(int database, Transaction transaction) {
-        transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
+        transaction.keyLocks().lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
         try (var view = transactions.store().open(Recency.STRICT)) {
             for (var slot : StoredSlot.all(view)) {
                 if (slot.definition().database() == database) {
@@ -230,7 +230,7 @@ public final class SlotStore {
         T answer;
         try {
             transaction.beginStatement(false);
-            transaction.lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
+            transaction.keyLocks().lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.beginStatement(true);
             if (!transactions.store().allows(Feature.LOCK_TERMS)) {
                 transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);

@@ -57,7 +57,7 @@ final class TableFilter {
         this.env = env;
         this.store = store;
         present = env.catalog();
-        user = env.session().backend().currentRole();
+        user = env.session().identity().currentRole();
         Set<Name> given = null;
         if (tables != null) {
             given = new HashSet<>();

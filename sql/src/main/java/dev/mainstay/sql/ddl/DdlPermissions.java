@@ -147,7 +147,7 @@ public final class DdlPermissions {
 
     private void checkCreate(Role role, int namespace) {
         if (ddl.session(namespace) != 0) {
-            ddl.backend().checkNotRestricted("create temporary table");
+            ddl.identity().checkNotRestricted("create temporary table");
             checkTemporary();
             return;
         }

@@ -56,7 +56,7 @@ public final class DdlRunner {
     private static long attempt(
             DdlContext context, boolean mayRestart, ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
-        int mark = transaction.mark();
+        int mark = transaction.savepoints().mark();
         var failedRebuilds = new HashMap<Integer, String>();
         while (true) {
             var path = context.env().catalog();
@@ -71,7 +71,7 @@ public final class DdlRunner {
             ddl.failedRebuilds.putAll(failedRebuilds);
             try {
                 long rows = work.applyAsLong(ddl);
-                transaction.release(mark);
+                transaction.savepoints().release(mark);
                 transaction.nextCommand();
                 ddl.sendNotices();
                 return rows;
@@ -79,12 +79,12 @@ public final class DdlRunner {
                 ddl.sendNotices();
                 throw e;
             } catch (RebuildFailure e) {
-                transaction.restartAt(mark);
+                transaction.savepoints().restartAt(mark);
                 failedRebuilds.put(e.index, String.valueOf(e.getMessage()));
             } catch (CatalogChangedException e) {
-                transaction.restartAt(mark);
+                transaction.savepoints().restartAt(mark);
                 if (!mayRestart) {
-                    transaction.release(mark);
+                    transaction.savepoints().release(mark);
                     throw e;
                 }
                 takeSnapshot(transaction);

@@ -20,6 +20,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.service.UserIdentity;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
@@ -143,6 +144,10 @@ public final class DdlStatement {
         return context.transactions().store().allows(feature);
     }
 
+    public UserIdentity identity() {
+        return context.env().session().identity();
+    }
+
     public Backend backend() {
         return context.env().session().backend();
     }
@@ -179,7 +184,7 @@ public final class DdlStatement {
 
     /// Returns the current role, which owns new objects.
     public int owner() {
-        int role = backend().currentRole();
+        int role = identity().currentRole();
         if (view().role(role) == null) {
             throw AccessControl.droppedRole(role);
         }
@@ -199,7 +204,7 @@ public final class DdlStatement {
         return switch (spec.roletype()) {
             case NAMED -> role(spec.text());
             case CURRENT_ROLE, CURRENT_USER -> owner();
-            case SESSION_USER -> role(backend().sessionUser());
+            case SESSION_USER -> role(identity().sessionUser());
             case PUBLIC -> throw DdlErrors.noRole("public");
         };
     }
@@ -238,7 +243,7 @@ public final class DdlStatement {
                 throw DdlErrors.invalidTable(
                         "cannot create temporary relation in non-temporary schema");
             }
-            backend().checkNotRestricted("create temporary table");
+            identity().checkNotRestricted("create temporary table");
             permissions().checkTemporary();
             return temporaryNamespace();
         }

@@ -88,14 +88,16 @@ public final class ObjectLocks {
     /// transaction would deadlock as soon as it writes or alters the table.
     private void awaitOtherSharers(Relation relation) {
         var descriptor = transaction.descriptorKey(relation.oid());
-        int mark = transaction.mark();
+        int mark = transaction.savepoints().mark();
         while (true) {
             transaction.tables().lock(relation.oid(), TableLockMode.SHARE, LockWait.BLOCK);
-            if (transaction.lock(descriptor, RowLockMode.NO_KEY_UPDATE, LockWait.NEVER)) {
-                transaction.release(mark);
+            if (transaction
+                    .keyLocks()
+                    .lock(descriptor, RowLockMode.NO_KEY_UPDATE, LockWait.NEVER)) {
+                transaction.savepoints().release(mark);
                 return;
             }
-            transaction.rollbackTo(mark);
+            transaction.savepoints().rollbackTo(mark);
             transaction.writerLocks().awaitOwnerOfKey(descriptor, RowLockMode.NO_KEY_UPDATE);
         }
     }

@@ -29,7 +29,7 @@ public final class LargeObjectAccess {
     }
 
     private RolePrivileges privileges() {
-        int oid = env.session().backend().currentRole();
+        int oid = env.session().identity().currentRole();
         var role = env.catalog().role(oid);
         if (role == null) {
             throw AccessControl.droppedRole(oid);

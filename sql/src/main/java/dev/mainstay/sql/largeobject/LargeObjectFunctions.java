@@ -108,7 +108,7 @@ public final class LargeObjectFunctions {
         while (true) {
             Interrupts.check();
             int oid = wanted == 0 ? env.session().largeObjects().newOid() : wanted;
-            if (writer.create(oid, env.session().backend().currentRole(), env.catalog())) {
+            if (writer.create(oid, env.session().identity().currentRole(), env.catalog())) {
                 return Integer.toUnsignedLong(oid);
             }
             if (wanted != 0) {

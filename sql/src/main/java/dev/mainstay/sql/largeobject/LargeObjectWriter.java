@@ -72,7 +72,7 @@ public final class LargeObjectWriter {
             throw PgDatabase.dropped();
         }
         var key = keys.of(Kind.METADATA, oid);
-        transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         return key;
     }
 
@@ -184,7 +184,7 @@ public final class LargeObjectWriter {
                 LargeObjectReader.ofSnapshot(template, null)
                         .range(from.start(), from.end(), entry -> entry);
         if (entries.iterator().hasNext()) {
-            target.addPrivateRange(prefix, to.end());
+            target.privateRanges().add(prefix, to.end());
         }
         for (var entry : entries) {
             var key = entry.key().bytes().clone();

@@ -44,7 +44,7 @@ public final class ReindexAndCluster {
         this.env = env;
         this.transaction = transaction;
         this.catalog = env.catalog();
-        var role = catalog.role(env.session().backend().currentRole());
+        var role = catalog.role(env.session().identity().currentRole());
         this.privileges = role == null ? null : new RolePrivileges(catalog, role);
     }
 
@@ -58,14 +58,14 @@ public final class ReindexAndCluster {
     List<Relation> lock(Collection<Relation> tables, int mode, LockWait wait) {
         var locked = new ArrayList<Relation>();
         for (var table : tables.stream().sorted(Comparator.comparingInt(Relation::oid)).toList()) {
-            int mark = transaction.mark();
+            int mark = transaction.savepoints().mark();
             if (transaction.tables().lock(table.oid(), mode, wait)) {
                 locked.add(table);
             }
             if (tables.size() > 1) {
-                transaction.rollbackTo(mark);
+                transaction.savepoints().rollbackTo(mark);
             }
-            transaction.release(mark);
+            transaction.savepoints().release(mark);
         }
         return locked;
     }

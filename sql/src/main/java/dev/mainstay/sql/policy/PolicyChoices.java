@@ -23,7 +23,7 @@ public record PolicyChoices(List<Choice> choices) {
     public record Outcome(boolean isRefused, @Nullable List<Policy> policies) {
 
         static Outcome of(Relation table, int viewOwner, Env env) {
-            int role = viewOwner == 0 ? env.session().backend().currentRole() : viewOwner;
+            int role = viewOwner == 0 ? env.session().identity().currentRole() : viewOwner;
             var policies = TablePolicies.applicable(env.catalog(), role, table);
             return new Outcome(policies != null && TablePolicies.isOff(env), policies);
         }

@@ -119,7 +119,7 @@ public final class PolicyRewrite {
         }
         if (outcome.isRefused()) {
             throw TablePolicies.affected(
-                    env.catalog(), env.session().backend().currentRole(), table);
+                    env.catalog(), env.session().identity().currentRole(), table);
         }
         return outcome.policies();
     }

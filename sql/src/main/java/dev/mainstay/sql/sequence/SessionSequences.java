@@ -71,7 +71,7 @@ public final class SessionSequences implements Sequences {
 
     /// @param privileges ACL letters, of which one is enough
     private void checkAllowed(Relation relation, String privileges) {
-        var user = env.session().backend().currentRole();
+        var user = env.session().identity().currentRole();
         AccessControl.checkAny(env.catalog(), user, relation, privileges);
     }
 

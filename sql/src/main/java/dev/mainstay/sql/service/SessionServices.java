@@ -5,6 +5,7 @@ import dev.mainstay.sql.txn.CurrentTransaction;
 /// The services that a session implements itself. `session.SessionContext` creates them.
 public record SessionServices(
         Backend backend,
+        UserIdentity identity,
         Backends backends,
         AdvisoryLocks advisoryLocks,
         NotificationChannels channels,

@@ -22,7 +22,7 @@ final class AlterNode implements MemberSettings {
 
     @Override
     public void set(String member, String setting, @Nullable String value) {
-        context.block.checkWritable("ha.alter_node()");
+        context.modes.checkWritable("ha.alter_node()");
         context.asOf.checkPresent("ha.alter_node()");
         var name = setting + RoleSettings.ON_MEMBER + member;
         var kind = value == null ? VariableSetKind.RESET : VariableSetKind.VALUE;

@@ -29,11 +29,11 @@ final class AnnouncedSwaps {
         var transaction = context.transaction();
         if (transaction.isolation() == Isolation.READ_COMMITTED
                 || transaction.isReadOnly()
-                || context.block.isSnapshotFixed()) {
+                || context.modes.isSnapshotFixed()) {
             return;
         }
         long announced = count.get();
-        if (announced > ended.getOrDefault(context.databaseOid, 0L) && !context.block.isStandby()) {
+        if (announced > ended.getOrDefault(context.databaseOid, 0L) && !context.role.isStandby()) {
             new LoadLocks(transaction).awaitSwaps(context.settings.limits().lockTimeoutMillis());
             ended.merge(context.databaseOid, announced, Math::max);
         }

@@ -8,6 +8,7 @@ import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import dev.mainstay.sql.txn.store.SyncStandbyRule;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Applies `synchronous_commit` and `synchronous_standby_names`: makes a commit wait for standbys
@@ -19,6 +20,10 @@ public final class CommitWait {
 
     /// PostgreSQL's `wait_event` for this wait.
     public static final String EVENT = "SyncRep";
+
+    /// The values of `synchronous_commit`, weakest first.
+    private static final List<String> LEVELS =
+            List.of("off", "local", "remote_write", "on", "remote_apply");
 
     private final SessionContext context;
 
@@ -37,7 +42,7 @@ public final class CommitWait {
     /// Returns the standbys that the current transaction must wait for, or null for none. Call it
     /// before the transaction ends, because SET LOCAL may have changed the settings.
     @Nullable SyncStandbyRule requiredStandbys() {
-        var level = context.state.durability();
+        var level = durability();
         // The majority already exceeds these levels.
         if (level.equals("off") || level.equals("local")) {
             return null;
@@ -49,8 +54,7 @@ public final class CommitWait {
     /// for the majority.
     SessionAsyncCommits.@Nullable Author asyncAuthor() {
         // A commit has no LSN to report before a majority has it.
-        return context.state.durability().equals("off")
-                        && !context.settings.isOn("ha.report_commit_lsn")
+        return durability().equals("off") && !context.settings.isOn("ha.report_commit_lsn")
                 ? new SessionAsyncCommits.Author(
                         context.login.database(),
                         context.settings.get("session_authorization"),
@@ -118,5 +122,24 @@ public final class CommitWait {
                                         "The transaction is committed and on disk on a majority,"
                                                 + " but might not have reached all members in"
                                                 + " synchronous_standby_names.")));
+    }
+
+    /// Returns `synchronous_commit`, raised to `ha.min_synchronous_commit`. The setting can be
+    /// lower if the session began with it, or set it before the minimum was raised.
+    private String durability() {
+        var level = context.settings.get("synchronous_commit");
+        var least = context.settings.get("ha.min_synchronous_commit");
+        return LEVELS.indexOf(level) < LEVELS.indexOf(least) ? least : level;
+    }
+
+    /// Throws 22023 for a `synchronous_commit` below `ha.min_synchronous_commit`.
+    void checkDurable(String level) {
+        var least = context.settings.get("ha.min_synchronous_commit");
+        if (LEVELS.indexOf(level) < LEVELS.indexOf(least)) {
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "invalid value for parameter \"synchronous_commit\": \"" + level + "\"")
+                    .withDetail("ha.min_synchronous_commit is " + least + ".");
+        }
     }
 }

@@ -22,7 +22,7 @@ final class FunctionCallMessage {
 
     /// @param format the format of the result: 0 for text, 1 for binary
     void run(int oid, BoundArguments arguments, short format) {
-        Session.checkNotFailed(context, null);
+        context.block.checkNotFailed(null);
         context.block.start(context.env.statementMicros());
         var function = function(oid);
         var types = function.argumentTypes();

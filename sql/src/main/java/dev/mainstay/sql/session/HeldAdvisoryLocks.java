@@ -48,7 +48,7 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
             LockNumber number, boolean isShared, boolean isOfTransaction, boolean waits) {
         var lock = new Lock(number, isShared);
         boolean isOnNode =
-                context.block.isLocal()
+                context.modes.isLocal()
                         && context.settings.get("ha.advisory_lock_scope").equals("node");
         if (!locks.take(
                 lock.name,

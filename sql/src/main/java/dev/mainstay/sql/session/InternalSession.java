@@ -53,9 +53,9 @@ public final class InternalSession implements AutoCloseable {
         session = node.open(login, client, ConnectionSlots.Kind.INTERNAL);
     }
 
-    /// See [Session#begin].
+    /// See [SessionStartup#begin].
     public void begin(Role role, Map<String, String> settings) {
-        session.begin(role, settings);
+        new SessionStartup(session).begin(role, settings);
     }
 
     /// Runs a statement, and sends its rows to the client. Close the session after an error.

@@ -42,7 +42,7 @@ public final class ListenState implements NotificationChannels {
 
     @Override
     public void send(String channel, String payload) {
-        context.block.checkNotStandby("NOTIFY");
+        context.modes.checkNotStandby("NOTIFY");
         if (channel.isEmpty()) {
             throw invalid("channel name cannot be empty");
         }

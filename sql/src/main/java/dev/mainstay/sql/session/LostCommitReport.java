@@ -18,7 +18,7 @@ final class LostCommitReport {
     /// Reports lost commits as `ha.on_lost_commit` says: by a warning, by an error instead of the
     /// result, or by terminating the session.
     void report() {
-        var lost = context.block.async().takeLost();
+        var lost = context.commits.async.takeLost();
         if (lost.isEmpty()) {
             return;
         }

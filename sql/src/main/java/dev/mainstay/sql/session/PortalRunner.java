@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
+import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -59,16 +61,16 @@ final class PortalRunner {
     /// Runs one statement of a simple Query.
     void runSimple(StatementSource source, boolean isLast) {
         var statement = source.statement();
-        Session.checkNotFailed(context, statement);
+        context.block.checkNotFailed(statement);
         boolean isAlone =
                 !context.isInImplicitBlock
                         && context.block.state() == TransactionBlock.State.IDLE
-                        && Session.isRepeatable(statement);
+                        && !(statement instanceof CopyStmt);
         runWithRetry(
                 isAlone ? retryFromHere(() -> {}) : null,
                 () -> {
                     var tag = runUnnamed(source);
-                    if (isLast || Session.isTransactional(statement)) {
+                    if (isLast || statement instanceof TransactionStmt) {
                         commitImplicit();
                     }
                     complete(tag, statement);
@@ -118,7 +120,7 @@ final class PortalRunner {
         boolean isCurrent = compiled == justParsed && parsedAt == context.statement();
         justParsed = null;
         if (!compiled.isEmpty()) {
-            Session.checkNotFailed(context, compiled.source().statement());
+            context.block.checkNotFailed(compiled.source().statement());
             context.block.start(context.env.statementMicros());
         }
         int expected = compiled.parameterTypes().size();
@@ -194,7 +196,7 @@ final class PortalRunner {
     /// @param max the most rows to send; 0 for all
     void execute(Portal portal, long max) {
         var statement = portal.compiled.source().statement();
-        Session.checkNotFailed(context, statement);
+        context.block.checkNotFailed(statement);
         context.block.start(context.env.statementMicros());
         executions++;
         context.isInImplicitBlock = executions > 1;
@@ -202,13 +204,13 @@ final class PortalRunner {
                 executions == 1
                         && context.block.state() == TransactionBlock.State.IMPLICIT
                         && !portal.hasRun()
-                        && Session.isRepeatable(statement);
+                        && !(statement instanceof CopyStmt);
         retryAtSync = isAlone ? retryFromHere(() -> executeAgain(portal, max)) : null;
         boolean isCurrent = portal.equals(justBound) && boundAt == context.statement();
         justBound = null;
         runBound(portal, max, isCurrent);
         endOfExecute = isAlone ? client.position() : 0;
-        if (Session.isTransactional(statement)) {
+        if (statement instanceof TransactionStmt) {
             commitImplicit();
         }
     }
@@ -322,7 +324,7 @@ final class PortalRunner {
             var statements = context.node.statements;
             statements.add(
                     context.databaseOid,
-                    context.state.currentRole(),
+                    context.identity.currentRole(),
                     kind,
                     portal.spentNanos,
                     portal.sentRows);

@@ -37,8 +37,8 @@ public final class QueryCatalog {
         this.context = context;
         current = context.env.statementCatalog();
         planned = current.get();
-        checkedRole = isWriting ? 0 : context.state.currentRole();
-        roleOverride = context.state.roleOverride();
+        checkedRole = isWriting ? 0 : context.identity.currentRole();
+        roleOverride = context.identity.roleOverride();
         plannedChange = context.catalog.lastChange(context.transaction());
         change = plannedChange;
     }
@@ -75,11 +75,11 @@ public final class QueryCatalog {
         resumptions++;
         var transaction = context.transaction();
         long last = planned.pastRevision() == 0 ? context.catalog.lastChange(transaction) : change;
-        if (last == change && roleOverride == context.state.roleOverride()) {
+        if (last == change && roleOverride == context.identity.roleOverride()) {
             return;
         }
         change = last;
-        roleOverride = context.state.roleOverride();
+        roleOverride = context.identity.roleOverride();
         if (firstCalls != null) {
             firstCalls.values().removeIf(call -> call.change > last);
         }

@@ -44,7 +44,7 @@ public final class ReplicationCommands {
         if (command == null) {
             return false;
         }
-        Session.checkNotFailed(context, null);
+        context.block.checkNotFailed(null);
         // As in PostgreSQL, statement_timeout does not apply.
         context.cancellation.begin();
         try {
@@ -164,10 +164,10 @@ public final class ReplicationCommands {
         if (!block.isOpen()) {
             throw misplaced("use", "must be called inside a transaction");
         }
-        if (!block.modes().isolation().equals("repeatable read")) {
+        if (!context.modes.current().isolation().equals("repeatable read")) {
             throw misplaced("use", "must be called in REPEATABLE READ isolation mode transaction");
         }
-        if (block.isSnapshotFixed()) {
+        if (context.modes.isSnapshotFixed()) {
             throw misplaced("use", "must be called before any query");
         }
         if (block.hasSavepoints()) {
@@ -176,7 +176,7 @@ public final class ReplicationCommands {
         var transaction = context.transaction();
         transaction.setRecency(Recency.STRICT);
         transaction.beginStatement(true);
-        block.markUsed();
+        context.modes.markUsed();
         return transaction;
     }
 

@@ -12,5 +12,5 @@ public record Savepoint(
         int mark,
         int advisory,
         long portals,
-        TransactionBlock.Modes modes,
+        TransactionModes.Modes modes,
         Runnable undo) {}

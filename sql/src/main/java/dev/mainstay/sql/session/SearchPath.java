@@ -31,12 +31,12 @@ final class SearchPath {
         if (known == null
                 || !snapshot.equals(from)
                 || changes != context.settings.changes()
-                || role != context.state.currentRole()) {
+                || role != context.identity.currentRole()) {
             known = resolve(snapshot);
             applied = known;
             from = snapshot;
             changes = context.settings.changes();
-            role = context.state.currentRole();
+            role = context.identity.currentRole();
         }
         return known;
     }
@@ -68,7 +68,7 @@ final class SearchPath {
     }
 
     private int find(CatalogSnapshot snapshot, String name) {
-        int oid = context.state.currentRole();
+        int oid = context.identity.currentRole();
         var user = snapshot.role(oid);
         var schema = snapshot.namespace(name.equals("$user") && user != null ? user.name() : name);
         return schema != null && AccessControl.mayUse(snapshot, oid, schema) ? schema.oid() : 0;

@@ -1,24 +1,12 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.access.RolePrivileges;
-import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
-import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
-import dev.mainstay.sql.ast.Statement;
-import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.memory.NodeHeap;
-import dev.mainstay.sql.service.Backends;
-import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One SQL session, with a method for each message of PostgreSQL's simple and extended query
@@ -34,11 +22,7 @@ public final class Session implements AutoCloseable {
     private final SessionClient client;
     private final StatementCompiler compiler;
     private final PortalRunner portals;
-    private final SessionActivity activity;
-
-    /// Null unless the client has connected with `replication=database`. Volatile: written before
-    /// the first message, and read by other sessions.
-    private volatile @Nullable ReplicationCommands replication;
+    public final SessionActivity activity;
 
     Session(SessionContext context) {
         this.context = context;
@@ -60,98 +44,21 @@ public final class Session implements AutoCloseable {
         return context;
     }
 
-    /// Marks the session as active, for work that is no message of a client.
-    public void beginWork() {
-        activity.run("");
-    }
-
     public SessionSettings settings() {
         return context.settings;
     }
 
-    /// Checks that the role may connect, and applies the session's initial settings.
-    ///
-    /// @param startupParameters the parameters of the client's startup message
-    public void begin(Role role, Map<String, String> startupParameters) {
-        var catalog = context.node.currentCatalog(context.databaseOid);
-        checkAdmitted(catalog, role);
-        InitialSettings.apply(context.settings, catalog, role, client);
-        try {
-            context.state.checkRole(catalog, context.settings.get("role"));
-        } catch (SqlException e) {
-            context.settings.setDefaultUnchecked("role", "none");
-            context.warn(e.state(), String.valueOf(e.getMessage()));
-        }
-        startupParameters.forEach(context.settings::setDefault);
-        context.state.checkRole(catalog, context.settings.get("role"));
-        if (context.login.serverPort() != 0) {
-            context.settings.setDefaultUnchecked(
-                    "port", Integer.toString(context.login.serverPort()));
-        }
-    }
-
-    /// Lets the session take the commands of the replication protocol. Throws 42501 unless the role
-    /// may replicate.
-    public void beginReplication(Role role) {
-        if (!role.isSuperuser() && !role.replicates()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "must be superuser or replication role to start walsender");
-        }
-        replication = new ReplicationCommands(context);
-    }
-
     /// Any thread.
     public @Nullable ReplicationCommands replication() {
-        return replication;
-    }
-
-    /// Any thread.
-    Set<String> activeSlots() {
-        return context.slots.activeNames();
+        return context.replication;
     }
 
     private void closeReplication() {
-        var commands = replication;
+        var commands = context.replication;
         if (commands != null) {
             commands.closeSnapshot();
         }
         context.slots.dropTemporary();
-    }
-
-    /// The connection limits count only the sessions of this node.
-    private void checkAdmitted(CatalogView catalog, Role role) {
-        var database = catalog.currentDatabase();
-        if (!database.allowsConnections()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "database \"" + database.name() + "\" is not currently accepting connections");
-        }
-        if (role.isSuperuser()) {
-            return;
-        }
-        if (exceeds(role.connectionLimit(), other -> other.context.loginRole == role.oid())) {
-            throw new SqlException(
-                    SqlState.TOO_MANY_CONNECTIONS,
-                    "too many connections for role \"" + role.name() + "\"");
-        }
-        if (!new RolePrivileges(catalog, role)
-                .has(RolePrivileges.database(database), AclPrivilege.CONNECT, false)) {
-            throw new SqlException(
-                            SqlState.INSUFFICIENT_PRIVILEGE,
-                            "permission denied for database \"" + context.login.database() + "\"")
-                    .withDetail("User does not have CONNECT privilege.");
-        }
-        if (exceeds(database.connectionLimit(), other -> other.databaseOid() == database.oid())) {
-            throw new SqlException(
-                    SqlState.TOO_MANY_CONNECTIONS,
-                    "too many connections for database \"" + database.name() + "\"");
-        }
-    }
-
-    private boolean exceeds(int limit, Predicate<Session> counts) {
-        return limit == 0
-                || (limit > 0 && !client.isConsole() && context.node.countClients(counts) > limit);
     }
 
     /// Returns the current settings for converting values to and from text.
@@ -184,7 +91,7 @@ public final class Session implements AutoCloseable {
         context.lostCommits.report();
         context.portals.remove("");
         context.statements.remove("");
-        var commands = replication;
+        var commands = context.replication;
         if (commands != null && commands.run(text)) {
             return;
         }
@@ -213,7 +120,7 @@ public final class Session implements AutoCloseable {
     }
 
     private void prepare(String name, String text, List<Integer> types) {
-        if (replication != null) {
+        if (context.replication != null) {
             throw new SqlException(
                     SqlState.PROTOCOL_VIOLATION,
                     "extended query protocol not supported in a replication connection");
@@ -235,7 +142,7 @@ public final class Session implements AutoCloseable {
             return;
         }
         var source = sources.getFirst();
-        checkNotFailed(context, source.statement());
+        context.block.checkNotFailed(source.statement());
         context.block.start(context.env.statementMicros());
         context.statements.add(name, compiler.compile(source, types), false);
     }
@@ -261,7 +168,7 @@ public final class Session implements AutoCloseable {
     public StatementDescription describeStatement(String name) {
         var compiled = context.statements.get(name).compiled;
         if (compiled.columns() != null) {
-            checkNotFailed(context, compiled.source().statement());
+            context.block.checkNotFailed(compiled.source().statement());
         }
         return new StatementDescription(
                 compiled.parameterTypes(), compiled.columns(), RunningStatement.TEXT);
@@ -277,7 +184,7 @@ public final class Session implements AutoCloseable {
     /// @param max the most rows to send; 0 for all
     public void execute(String name, long max) {
         if (context.portals.hasFailed(name)) {
-            checkNotFailed(context, null);
+            context.block.checkNotFailed(null);
         }
         var portal = context.portals.get(name, "portal");
         if (portal.compiled.isEmpty()) {
@@ -353,7 +260,7 @@ public final class Session implements AutoCloseable {
     public void idle() {
         context.isInImplicitBlock = false;
         context.isInMultiStatementQuery = false;
-        activity.idle(replication == null && context.login.address() != null);
+        activity.idle(context.replication == null && context.login.address() != null);
         NodeHeap.OF_PROCESS.done();
     }
 
@@ -384,89 +291,10 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// Runs the checks of [SessionWatchdog].
-    void runWatchdog(CatalogView catalog) {
-        var watchdog = new SessionWatchdog(context);
-        if (watchdog.mustEnd(catalog)) {
-            terminate();
-        } else {
-            watchdog.checkSnapshotAge();
-            watchdog.checkExportedSnapshot(replication);
-        }
-    }
-
     /// Terminates the session if it has lost an advisory lock. Any thread.
     void checkLocks() {
         if (context.locks.mustEndSession()) {
             terminate();
-        }
-    }
-
-    void addTo(SessionActivity.Times times) {
-        activity.addTo(times);
-    }
-
-    /// Any thread.
-    boolean isWaitingForLock() {
-        return context.waitsFor() != null;
-    }
-
-    /// Any thread.
-    public boolean hasTransaction() {
-        return context.block.begun() != null;
-    }
-
-    /// Any thread.
-    public Progress progress() {
-        return context.progress;
-    }
-
-    public Backends.Activity activity() {
-        return activity.now();
-    }
-
-    static void checkNotFailed(SessionContext context, @Nullable Statement statement) {
-        if (context.block.state() == TransactionBlock.State.FAILED && !isExit(statement)) {
-            throw new SqlException(
-                    SqlState.IN_FAILED_SQL_TRANSACTION,
-                    "current transaction is aborted, commands ignored until end of transaction"
-                            + " block");
-        }
-    }
-
-    private static boolean isExit(@Nullable Statement statement) {
-        return statement instanceof TransactionStmt transaction
-                && switch (transaction.kind()) {
-                    case COMMIT, ROLLBACK, ROLLBACK_TO, PREPARE -> true;
-                    default -> false;
-                };
-    }
-
-    static boolean isTransactional(Statement statement) {
-        return statement instanceof TransactionStmt;
-    }
-
-    static boolean isRepeatable(Statement statement) {
-        return !(statement instanceof CopyStmt);
-    }
-
-    /// Drops the session's temporary objects. If that fails they stay, harmlessly, until they are
-    /// dropped later.
-    private void dropTemporary() {
-        boolean isFirst = !client.isConsole() && !context.node.swept.contains(context.databaseOid);
-        if (context.catalog.temporaryNamespace() == 0 && !isFirst) {
-            return;
-        }
-        try {
-            context.block.start(SessionClock.micros());
-            TemporarySchema.drop(context);
-            if (isFirst) {
-                TemporarySchema.dropLeftovers(context);
-            }
-            context.commit();
-            context.node.swept.add(context.databaseOid);
-        } catch (SqlException _) {
-            context.rollback();
         }
     }
 
@@ -479,7 +307,7 @@ public final class Session implements AutoCloseable {
                 AutoCloseable _ = context.listening::close;
                 AutoCloseable _ = context.sessionLocks::close;
                 AutoCloseable _ = this::closeReplication;
-                AutoCloseable _ = this::dropTemporary;
+                AutoCloseable _ = () -> TemporarySchema.dropAtExit(context);
                 AutoCloseable _ = context::rollback) {
             context.portals.removeAll();
         } catch (RuntimeException e) {

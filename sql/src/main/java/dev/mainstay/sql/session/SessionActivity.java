@@ -28,7 +28,7 @@ public final class SessionActivity {
     }
 
     /// Records that a message has arrived. A null `text` keeps the current query text.
-    void run(@Nullable String text) {
+    public void run(@Nullable String text) {
         long now = SessionClock.micros();
         context.env.beginMessage(now);
         if (text != null) {
@@ -90,7 +90,7 @@ public final class SessionActivity {
         public long idleInTransaction;
     }
 
-    Activity now() {
+    public Activity now() {
         var block = context.block.state();
         var login = context.login;
         return new Activity(

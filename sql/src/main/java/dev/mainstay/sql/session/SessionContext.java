@@ -42,8 +42,10 @@ public final class SessionContext {
 
     public final SessionClient client;
     public final SessionSettings settings;
-    final SessionRole role;
+    public final SessionRole role;
     public final TransactionBlock block;
+    public final TransactionModes modes = new TransactionModes(this);
+    final SessionCommits commits;
     public final Cancellation cancellation;
     public final NamedStatements statements = new NamedStatements();
     public final Portals portals = new Portals();
@@ -57,7 +59,9 @@ public final class SessionContext {
     public final Progress progress = new Progress();
     public final SessionCatalog catalog;
     public final SessionEnv env;
-    public final SessionState state;
+    public final SessionIdentity identity;
+    public final SettingHooks settingHooks = new SettingHooks(this);
+    public final SessionBackend backend = new SessionBackend(this);
     public final HeldAdvisoryLocks locks;
     public final SessionLocks sessionLocks;
     final SessionSlots slots = new SessionSlots(this);
@@ -80,8 +84,12 @@ public final class SessionContext {
     /// query as a transaction block.
     public boolean isInMultiStatementQuery;
 
-    /// See [SessionState#queryText]. An idle session drops the text, which may be large.
+    /// See [SessionBackend#queryText]. An idle session drops the text, which may be large.
     @Nullable String queryText;
+
+    /// Null unless the client has connected with `replication=database`. Volatile: written before
+    /// the first message, and read by other sessions.
+    volatile @Nullable ReplicationCommands replication;
 
     private long statement;
 
@@ -119,13 +127,14 @@ public final class SessionContext {
         this.login = login;
         this.loginRole = loginRole;
         this.client = client;
-        this.state = new SessionState(this);
-        this.settings = new SessionSettings(state);
+        this.identity = new SessionIdentity(this);
+        this.settings = new SessionSettings(settingHooks);
         this.role = new SessionRole(node.transactions(), settings);
 
         this.sessionLocks = node.transactions().newSession(processId, databaseOid);
         this.locks = new HeldAdvisoryLocks(this, sessionLocks);
-        this.block = new TransactionBlock(node.transactions(), settings, role, sessionLocks, locks);
+        this.commits = new SessionCommits(node.transactions(), settings, sessionLocks);
+        this.block = new TransactionBlock(this);
         this.cancellation = new Cancellation(this::wake);
         this.catalog = new SessionCatalog(node.catalog());
         this.env = new SessionEnv(this);
@@ -134,7 +143,8 @@ public final class SessionContext {
         this.inbox = new NotificationQueue(client::notifyLater, client::terminate);
         this.sessionServices =
                 new SessionServices(
-                        state,
+                        backend,
+                        identity,
                         node,
                         locks,
                         listening,
@@ -223,7 +233,7 @@ public final class SessionContext {
     /// renewed.
     public boolean renewView() {
         boolean isRenewed =
-                !isViewFixed && (transaction().tables().renewView() || block.isSnapshotKept());
+                !isViewFixed && (transaction().tables().renewView() || modes.isSnapshotKept());
         if (isRenewed) {
             env.forgetCatalog();
         }
@@ -319,7 +329,7 @@ public final class SessionContext {
             return ofSession.isAdvisory() ? "advisory" : "relation";
         }
         var transaction = block.begun();
-        var awaited = transaction == null ? null : transaction.awaitedLock();
+        var awaited = transaction == null ? null : transaction.locks().awaited();
         if (awaited == null) {
             return null;
         }

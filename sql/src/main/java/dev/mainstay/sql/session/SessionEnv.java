@@ -281,7 +281,7 @@ public final class SessionEnv implements Env {
 
     @Override
     public @Nullable String setting(String name) {
-        return context.state.show(name);
+        return context.settingHooks.show(name);
     }
 
     @Override

@@ -8,7 +8,7 @@ record SessionLargeObjects(SessionContext context) implements LargeObjectHost {
     @Override
     public void checkWritable(String function) {
         context.asOf.checkPresent(function);
-        context.block.checkWritable(function);
+        context.modes.checkWritable(function);
     }
 
     @Override

@@ -9,7 +9,7 @@ import dev.mainstay.sql.txn.TransactionManager;
 /// On a node that has lost the leadership, [#isStandby] and [#isInRecovery] differ by default.
 /// Pools keep their connections and expect to go on writing, so the session is no standby. Monitors
 /// keep their connections too and expect to learn the node's role, so the session is in recovery.
-final class SessionRole {
+public final class SessionRole {
 
     private final TransactionManager transactions;
     private final SessionSettings settings;
@@ -31,7 +31,7 @@ final class SessionRole {
 
     /// The value for `pg_is_in_recovery()` and the replication views. A session with `ha.route =
     /// leader` sees a primary on every node, unless the whole cluster is read-only.
-    boolean isInRecovery() {
+    public boolean isInRecovery() {
         if (transactions.store().isStandby()) {
             return !settings.get("ha.route").equals("leader") || transactions.store().isReadOnly();
         }
@@ -41,7 +41,7 @@ final class SessionRole {
 
     /// Whether the session is read-only, and by default reads this node's local state. Every other
     /// session writes through the leader.
-    boolean isStandby() {
+    public boolean isStandby() {
         return isInRecovery()
                 && (!hasLed
                         || !settings.get("ha.on_demote").equals("route")

@@ -122,7 +122,7 @@ public final class SessionSignals implements BackendSignals {
     }
 
     private void checkAllowed(Signal signal, @Nullable Role owner) {
-        if (context.state.isSuperuser()) {
+        if (context.identity.isSuperuser()) {
             return;
         }
         boolean isCancel = signal == Signal.CANCEL;
@@ -134,8 +134,8 @@ public final class SessionSignals implements BackendSignals {
                                     ? "cancel superuser query"
                                     : "terminate superuser process"));
         }
-        if (context.state.isMemberOf(SIGNAL_BACKEND)
-                || (owner != null && context.state.isMemberOf(owner.oid()))) {
+        if (context.identity.isMemberOf(SIGNAL_BACKEND)
+                || (owner != null && context.identity.isMemberOf(owner.oid()))) {
             return;
         }
         throw denied(

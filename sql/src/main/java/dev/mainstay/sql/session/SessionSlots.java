@@ -67,7 +67,9 @@ public final class SessionSlots implements ReplicationSlots {
     public static List<Map<String, @Nullable Object>> activeRows(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
-            session.activeSlots()
+            session.context()
+                    .slots
+                    .activeNames()
                     .forEach(name -> rows.add(Map.of("slot", name, "pid", session.processId())));
         }
         return rows;

@@ -19,11 +19,20 @@ final class SessionWatchdog {
         this.context = context;
     }
 
+    /// @param catalog must have been read after the session began
+    static void check(Session session, CatalogView catalog) {
+        var watchdog = new SessionWatchdog(session.context());
+        if (watchdog.mustEnd(catalog)) {
+            session.terminate();
+        } else {
+            watchdog.checkSnapshotAge();
+            watchdog.checkExportedSnapshot(session.replication());
+        }
+    }
+
     /// Whether the session must be terminated because its role was dropped, because DROP or RENAME
     /// of its database has missed it, or because it keeps a full disk from recovering.
-    ///
-    /// @param catalog must have been read after the session began
-    boolean mustEnd(CatalogView catalog) {
+    private boolean mustEnd(CatalogView catalog) {
         if (isOverdue()) {
             context.interrupts.noteOverdueSnapshot();
             return true;
@@ -54,7 +63,7 @@ final class SessionWatchdog {
 
     /// Cancels a query whose snapshot is too old, and expires the snapshots of an idle session. A
     /// statement may finish if it writes, or if its transaction has written.
-    void checkSnapshotAge() {
+    private void checkSnapshotAge() {
         var old = tooOld();
         if (old == null) {
             return;
@@ -68,7 +77,7 @@ final class SessionWatchdog {
     }
 
     /// Ends the export of a slot's snapshot that is too old.
-    void checkExportedSnapshot(@Nullable ReplicationCommands replication) {
+    private void checkExportedSnapshot(@Nullable ReplicationCommands replication) {
         if (replication != null && replication.snapshotAgeNanos() > limitNanos()) {
             context.client.ifIdle(replication::closeSnapshot);
         }

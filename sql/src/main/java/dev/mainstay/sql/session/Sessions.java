@@ -229,7 +229,7 @@ public final class Sessions implements Backends, AutoCloseable {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
             var now = currentCatalog();
-            present.forEach(session -> session.runWatchdog(now));
+            present.forEach(session -> SessionWatchdog.check(session, now));
             forgetDroppedDatabases();
         }
     }
@@ -300,7 +300,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     @Override
     public List<Activity> all() {
-        return open.values().stream().map(Session::activity).toList();
+        return open.values().stream().map(session -> session.activity.now()).toList();
     }
 
     /// Returns the open sessions.
@@ -315,7 +315,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Returns the total times of a database's sessions, open and closed.
     public SessionActivity.Times times(int databaseOid) {
         var times = counters(databaseOid).pastTimes();
-        connectedTo(databaseOid).forEach(session -> session.addTo(times));
+        connectedTo(databaseOid).forEach(session -> session.activity.addTo(times));
         return times;
     }
 
@@ -329,7 +329,7 @@ public final class Sessions implements Backends, AutoCloseable {
         var session = open.get(processId);
         // Monitors ask this for every session, so only a waiting session is worth a request to the
         // leader.
-        return session != null && !session.isWaitingForLock()
+        return session != null && session.context().waitsFor() == null
                 ? List.of()
                 : transactions.lockOwners().blockers(processId);
     }

@@ -24,7 +24,7 @@ final class StatementCatalog {
         this.catalog = catalog;
         changes = context.settings.changes();
         setting = context.settings.getCached("search_path");
-        role = context.state.currentRole();
+        role = context.identity.currentRole();
     }
 
     /// Returns the catalog with whatever search path it has.
@@ -42,7 +42,7 @@ final class StatementCatalog {
     private void followSettings() {
         changes = context.settings.changes();
         var newSetting = context.settings.getCached("search_path");
-        int newRole = context.state.currentRole();
+        int newRole = context.identity.currentRole();
         if ((newRole != role || !newSetting.equals(setting))
                 && catalog instanceof CatalogSnapshot snapshot) {
             setting = newSetting;

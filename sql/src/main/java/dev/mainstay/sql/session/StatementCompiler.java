@@ -118,7 +118,7 @@ public final class StatementCompiler {
                 throw e;
             }
             long epoch = context.view().epoch();
-            if (context.block.isSnapshotFixed()) {
+            if (context.modes.isSnapshotFixed()) {
                 // This node may not have applied the commit that has created the missing object.
                 var transaction = context.transaction();
                 transaction.store().open(transaction.recency()).close();
@@ -235,28 +235,28 @@ public final class StatementCompiler {
     /// sees what earlier holders of those locks have committed, if its isolation level allows that.
     /// Returns false if the statement must be planned again.
     private boolean lockTables(Prepared prepared) {
-        var block = context.block;
-        if (block.isLocal() || block.isStandby() || context.asOf.isPast()) {
-            block.keepSnapshot();
+        var modes = context.modes;
+        if (modes.isLocal() || context.role.isStandby() || context.asOf.isPast()) {
+            modes.keepSnapshot();
             return true;
         }
-        boolean isFixed = block.isSnapshotFixed() || context.isViewFixed();
+        boolean isFixed = modes.isSnapshotFixed() || context.isViewFixed();
         if (!context.engine().lockTables(prepared, isFixed, context.work())) {
             keepSnapshotAfterWait();
             return false;
         }
-        block.keepSnapshot();
+        modes.keepSnapshot();
         return !context.renewView() || prepared.catalogEpoch() == context.view().epoch();
     }
 
     /// As in PostgreSQL, a fixed snapshot is older than the locks of its first statement. But if
     /// that statement has waited for a rewrite, it takes another snapshot, which has the rows.
     private void keepSnapshotAfterWait() {
-        var block = context.block;
-        if (block.isSnapshotKept()
-                && !block.isSnapshotFixed()
+        var modes = context.modes;
+        if (modes.isSnapshotKept()
+                && !modes.isSnapshotFixed()
                 && !NewestCatalog.hasRewrittenTable(context.env.newestCatalog())) {
-            block.keepSnapshot();
+            modes.keepSnapshot();
         }
     }
 

@@ -11,6 +11,7 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.Persistence;
 import java.util.List;
 
@@ -85,7 +86,7 @@ public final class TemporarySchema {
 
     /// Drops, in the current transaction, the temporary schemas that sessions left behind when this
     /// node went down.
-    static void dropLeftovers(SessionContext context) {
+    private static void dropLeftovers(SessionContext context) {
         context.beginStatement(true);
         context.asOf.suspend();
         var left = context.view().namespaces().stream().filter(s -> isLeft(context, s)).toList();
@@ -129,6 +130,27 @@ public final class TemporarySchema {
         } finally {
             context.env.setQuiet(false);
             context.env.forgetCatalog();
+        }
+    }
+
+    /// Drops the session's temporary objects in a transaction of their own. If that fails they
+    /// stay, harmlessly, until they are dropped later.
+    static void dropAtExit(SessionContext context) {
+        boolean isFirst =
+                !context.client.isConsole() && !context.node.swept.contains(context.databaseOid);
+        if (context.catalog.temporaryNamespace() == 0 && !isFirst) {
+            return;
+        }
+        try {
+            context.block.start(SessionClock.micros());
+            drop(context);
+            if (isFirst) {
+                dropLeftovers(context);
+            }
+            context.commit();
+            context.node.swept.add(context.databaseOid);
+        } catch (SqlException _) {
+            context.rollback();
         }
     }
 }

@@ -13,13 +13,14 @@
 ///   [UtilityColumns], [CompiledStatement], [NamedStatements].
 /// - Running a statement: [Portal], [Portals], [PortalRunner], [PortalRows], [MaterializedRows],
 ///   [OpenQuery], [SuspendedQuery], [QueryCatalog], [RunningStatement], [CommandTag].
-/// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionClock], [SeededRandom],
-///   [SessionRole], [InitialSettings], [SearchPath], [StatementCatalog], [SessionNames],
-///   [StatementNames], [ReadMode], [SessionAsOf], [TemporarySchema].
-/// - What built-in functions ask of a session: [HeldAdvisoryLocks], [ListenState],
-///   [SessionLargeObjects], [SessionCursorPositions], [SessionSlots], [AlterNode].
-/// - Transactions: [TransactionBlock], [Savepoint], [CommitWait], [LostCommitReport],
-///   [StatementAttempt], [AnnouncedSwaps].
+/// - Session state: [SessionContext], [SessionIdentity], [SettingHooks], [SessionEnv],
+///   [SessionClock], [SeededRandom], [SessionRole], [SessionStartup], [SearchPath],
+///   [StatementCatalog], [SessionNames], [StatementNames], [ReadMode], [SessionAsOf],
+///   [TemporarySchema].
+/// - What built-in functions ask of a session: [SessionBackend], [HeldAdvisoryLocks],
+///   [ListenState], [SessionLargeObjects], [SessionCursorPositions], [SessionSlots], [AlterNode].
+/// - Transactions: [TransactionBlock], [TransactionModes], [SessionCommits], [Savepoint],
+///   [CommitWait], [LostCommitReport], [StatementAttempt], [AnnouncedSwaps].
 /// - Interrupts: [Cancellation], [InterruptScope], [SessionWatchdog], [SnapshotEviction],
 ///   [LsnSamples].
 /// - Requests to other members: [MemberRows], [SessionSignals], [SubscriptionSignals],

@@ -158,7 +158,7 @@ public final class SubscriptionStore {
 
     private @Nullable StoredValue lock(char kind) {
         var key = key(kind);
-        transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         var row = transaction.getNewest(key);
         if (row == null) {
             transaction.readSet().expectAbsent(key);

@@ -148,7 +148,7 @@ public final class TableApplier implements AutoCloseable {
         if (permitted.add(letter)) {
             AccessControl.checkAny(
                     execution.catalog(),
-                    execution.env().session().backend().currentRole(),
+                    execution.env().session().identity().currentRole(),
                     table,
                     letter);
             TablePolicies.checkReplicateInto(execution.env(), table);

@@ -157,6 +157,7 @@ final class SubscriptionTables {
     /// Produces `ha.subscriptions`. An error may quote a row, so only monitors see it.
     private static void summary(SystemScan request) {
         var backend = request.env().session().backend();
+        var identity = request.env().session().identity();
         for (var one : all(request)) {
             var store = store(request, one);
             var catalog = backend.catalogOf(one.database());
@@ -175,7 +176,9 @@ final class SubscriptionTables {
                 error = one.options().isEnabled() ? Subscription.RESTORED : error;
             }
             boolean isHidden =
-                    error != null && !backend.isSuperuser() && !backend.isMemberOf(READ_ALL_STATS);
+                    error != null
+                            && !identity.isSuperuser()
+                            && !identity.isMemberOf(READ_ALL_STATS);
             request.add(
                     new SystemRowBuilder(7)
                             .text(one.name())

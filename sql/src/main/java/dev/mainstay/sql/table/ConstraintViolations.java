@@ -222,7 +222,7 @@ final class ConstraintViolations {
 
     /// Returns whether the current role may read these columns. An error must not reveal others.
     private boolean mayShow(List<Integer> columns) {
-        int role = execution.env().session().backend().currentRole();
+        int role = execution.env().session().identity().currentRole();
         return AccessControl.mayRead(execution.catalog(), role, table, columns);
     }
 

@@ -38,7 +38,11 @@ final class DeferrableKeys {
         if (keys.isConstrained(values)) {
             // The first writer of a key keeps it: the check of a later writer waits for this lock.
             var prefix = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-            var _ = execution.transaction().lock(prefix, RowLockMode.UPDATE, LockWait.NEVER);
+            var _ =
+                    execution
+                            .transaction()
+                            .keyLocks()
+                            .lock(prefix, RowLockMode.UPDATE, LockWait.NEVER);
             // The table may be altered while the check waits, since that leaves these entries as
             // they are.
             var constraint = constraint(layout.table(), keys.index());
@@ -67,7 +71,7 @@ final class DeferrableKeys {
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
         var from = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-        transaction.lock(from, RowLockMode.UPDATE, LockWait.BLOCK);
+        transaction.keyLocks().lock(from, RowLockMode.UPDATE, LockWait.BLOCK);
         for (var rows = firstTwoRows(from); rows.size() > 1; ) {
             rows.forEach(row ->
                     transaction.writerLocks().awaitOwnerOfKey(row.bytes(), RowLockMode.KEY_SHARE));

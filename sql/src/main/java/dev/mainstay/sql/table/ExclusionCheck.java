@@ -119,9 +119,10 @@ final class ExclusionCheck implements IndexWriter {
             return;
         }
         if (!index.isDeferrable()) {
-            var writer = transaction.writerLocks();
-            if (!writer.isRemote()
-                    || !writer.requestAllThenCheck(wanted(values), () -> checkStored(key))) {
+            if (!transaction.writerLocks().isRemote()
+                    || !transaction
+                            .keyLocks()
+                            .requestAllThenCheck(wanted(values), () -> checkStored(key))) {
                 check(key, values);
             }
             return;
@@ -233,7 +234,7 @@ final class ExclusionCheck implements IndexWriter {
     private List<WriterLocks.Wanted> wanted(@Nullable Object[] values) {
         var prefix = TableLayout.prefix(index.storage());
         var wanted = new ArrayList<WriterLocks.Wanted>();
-        if (!transaction.isPrivate(prefix)) {
+        if (!transaction.privateRanges().contains(prefix)) {
             for (var lock : locks.of(values)) {
                 wanted.add(
                         new WriterLocks.Wanted(TokenBytes.concat(prefix, lock.key()), lock.mode()));

@@ -37,7 +37,7 @@ final class FixedSnapshotScans {
 
     private static void expect(Relation table, int storage, Transaction transaction) {
         boolean isBuiltIn = Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) < 0;
-        if (isBuiltIn || transaction.isPrivate(TableLayout.prefix(storage))) {
+        if (isBuiltIn || transaction.privateRanges().contains(TableLayout.prefix(storage))) {
             return;
         }
         var key = transaction.descriptorKey(table.oid());
@@ -63,7 +63,7 @@ final class FixedSnapshotScans {
     /// and so loses the transaction's updates.
     static boolean showsOnlyOwnRows(Relation table, Transaction transaction) {
         if (!transaction.tables().adopted().contains(table.oid())
-                || transaction.isPrivate(TableLayout.prefix(table.storage()))) {
+                || transaction.privateRanges().contains(TableLayout.prefix(table.storage()))) {
             return false;
         }
         var key = transaction.descriptorKey(table.oid());

@@ -386,7 +386,7 @@ final class ForeignKeyChecks {
             throw transaction.writerLocks().inOrder(e);
         }
         finishChecks();
-        transaction.awaitPipelinedLocks();
+        transaction.keyLocks().awaitPipelined();
         transaction.tables().endWriting(this);
     }
 
@@ -419,7 +419,7 @@ final class ForeignKeyChecks {
                                 .deferred()
                                 .isDeferred(trigger.oid(), trigger.isDeferred());
         if (isDeferred) {
-            execution.env().session().backend().checkNotRestricted("fire deferred trigger");
+            execution.env().session().identity().checkNotRestricted("fire deferred trigger");
             Consumer<@Nullable Object[]> unlessDropped =
                     rows -> {
                         if (currentTables.hasTrigger(table.oid(), trigger.oid())) {

@@ -114,7 +114,7 @@ final class InvalidIndex implements IndexWriter {
 
     private void remove(IndexKeys.Entry entry, byte[] key) {
         if (entry.isUnique()) {
-            transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
+            transaction.keyLocks().lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
             transaction.writerLocks().lockNewest(entry.key(), LockWait.BLOCK);
         }
         deleteIfOwn(entry, key);
@@ -140,7 +140,7 @@ final class InvalidIndex implements IndexWriter {
             if (clash == null || lock == null) {
                 return clash;
             }
-            transaction.lock(clash, lock, LockWait.BLOCK);
+            transaction.keyLocks().lock(clash, lock, LockWait.BLOCK);
             if (stored.rowWith(clash, unique) != null) {
                 return clash;
             }
@@ -167,7 +167,7 @@ final class InvalidIndex implements IndexWriter {
                     && (named == null || !isOther || stored.rowWith(named, unique) == null)) {
                 return null;
             }
-            transaction.releaseLock(unique);
+            transaction.keyLocks().release(unique);
         }
     }
 

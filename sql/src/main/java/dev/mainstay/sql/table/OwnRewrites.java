@@ -28,7 +28,7 @@ public final class OwnRewrites {
 
     private static boolean differsFromSnapshot(Relation table, Transaction transaction) {
         var from = TableLayout.prefix(table.storage());
-        if (transaction.isPrivate(from)) {
+        if (transaction.privateRanges().contains(from)) {
             return transaction.tables().storagesAfterSnapshot.contains(table.storage());
         }
         // The DDL may run under a snapshot of its own, so the active view is not enough.

@@ -69,7 +69,7 @@ final class ParentCheck {
     void awaitLocks() {
         if (isPipelining) {
             isPipelining = false;
-            execution.transaction().awaitPipelinedLocks();
+            execution.transaction().keyLocks().awaitPipelined();
         }
     }
 
@@ -200,7 +200,7 @@ final class ParentCheck {
         boolean isSent =
                 found != null
                         && transaction
-                                .writerLocks()
+                                .keyLocks()
                                 .lockThenCheck(
                                         owner(parent, index, entry, found),
                                         RowLockMode.KEY_SHARE,
@@ -257,7 +257,7 @@ final class ParentCheck {
         var row = index.index().holdsRows() ? entry : null;
         while (true) {
             if (row != null) {
-                transaction.lock(row, RowLockMode.KEY_SHARE, LockWait.BLOCK);
+                transaction.keyLocks().lock(row, RowLockMode.KEY_SHARE, LockWait.BLOCK);
             }
             var found = transaction.getNewest(entry);
             var owner = found == null ? null : owner(parent, index, entry, found);
@@ -290,7 +290,7 @@ final class ParentCheck {
         var parent = locks.positionOf(current);
         if (transaction.getNewest(former) == null) {
             // The parent's next writer may need the old key again.
-            transaction.releaseLock(former);
+            transaction.keyLocks().release(former);
         }
         return locks.lockFollowing(parent, RowLockMode.KEY_SHARE);
     }
@@ -358,7 +358,7 @@ final class ParentCheck {
         var old = execution.catalog().ofSnapshot().relation(parent.table().oid());
         // A rewrite hides which rows are older than the snapshot.
         if ((newest != null && newest.revision() == 0)
-                || transaction.isPrivate(row)
+                || transaction.privateRanges().contains(row)
                 || (old != null && NewestCatalog.isRewritten(old, parent.table()))) {
             return true;
         }

@@ -51,8 +51,8 @@ final class PrefetchedRows {
                     rows.size() < COUNT
                             && bytes < BYTES_MAX
                             && row[keyColumn] instanceof byte[] key
-                            && transaction.lockPipelined(key, strength, null);
+                            && transaction.keyLocks().lockPipelined(key, strength, null);
         }
-        transaction.awaitPipelinedLocks();
+        transaction.keyLocks().awaitPipelined();
     }
 }

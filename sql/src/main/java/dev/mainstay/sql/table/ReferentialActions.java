@@ -100,7 +100,7 @@ final class ReferentialActions {
         execution
                 .env()
                 .session()
-                .backend()
+                .identity()
                 .runAs(
                         reference.child().owner(),
                         () -> change(parent, reference, key, now, action));
@@ -311,17 +311,19 @@ final class ReferentialActions {
         if (gone == null && candidates.size() > 1 && locks.isRemote()) {
             for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
                 execution.checkCancelled();
-                transaction.lockPipelined(
-                        (byte[]) Objects.requireNonNull(candidate[0]), strength, null);
+                transaction
+                        .keyLocks()
+                        .lockPipelined(
+                                (byte[]) Objects.requireNonNull(candidate[0]), strength, null);
             }
-            transaction.awaitPipelinedLocks();
+            transaction.keyLocks().awaitPipelined();
             reader.rewind();
         }
         for (var candidate = reader.next(); candidate != null; candidate = reader.next()) {
             execution.checkCancelled();
             var key = (byte[]) Objects.requireNonNull(candidate[0]);
             if (gone == null) {
-                transaction.lock(key, strength, LockWait.BLOCK);
+                transaction.keyLocks().lock(key, strength, LockWait.BLOCK);
             } else if (!Arrays.equals(key, locks.lockFollowing(locks.positionOf(key), strength))) {
                 continue;
             }
@@ -331,7 +333,7 @@ final class ReferentialActions {
                     gone.put(key, 0, null);
                 } else if (now == null) {
                     // The child's next writer may need the old key again.
-                    transaction.releaseLock(key);
+                    transaction.keyLocks().release(key);
                 }
                 continue;
             }

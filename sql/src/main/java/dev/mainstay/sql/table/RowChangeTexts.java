@@ -50,7 +50,7 @@ public final class RowChangeTexts implements ChangeTexts {
     /// Returns the layouts of the tables that the current role may read, by storage number.
     private Map<Integer, TableLayout> readable() {
         var catalog = env.catalog();
-        var role = catalog.role(env.session().backend().currentRole());
+        var role = catalog.role(env.session().identity().currentRole());
         var tables = new HashMap<Integer, TableLayout>();
         if (role != null) {
             var rights = new RolePrivileges(catalog, role);

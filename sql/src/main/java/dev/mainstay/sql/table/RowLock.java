@@ -121,15 +121,15 @@ final class RowLock implements AutoCloseable {
     /// @return false if the row has changed during the wait, so that [#lockNewest] must run again
     boolean upgradeForKeyChange() {
         taken = RowLockMode.REMOVAL;
-        if (transaction.lock(key, taken, LockWait.NEVER)) {
+        if (transaction.keyLocks().lock(key, taken, LockWait.NEVER)) {
             return true;
         }
         transaction.writerLocks().unlockForWriting(key, null);
-        transaction.lock(key, taken, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, taken, LockWait.BLOCK);
         var now = transaction.getNewest(key);
         if (now == null) {
             // The row's next writer may need the old key again.
-            transaction.releaseLock(key);
+            transaction.keyLocks().release(key);
         }
         return now != null && now.revision() == Objects.requireNonNull(newest).revision();
     }
@@ -163,8 +163,12 @@ final class RowLock implements AutoCloseable {
             boolean isWritten = transaction.hasJustWritten(key);
             // FOR KEY SHARE waits only for FOR UPDATE, whose holder's changes all count.
             mayKeepVersion =
-                    mayKeepVersion && !isWritten && transaction.lock(key, strength, LockWait.NEVER);
-            if (!isWritten && !mayKeepVersion && !transaction.lock(key, strength, wait)) {
+                    mayKeepVersion
+                            && !isWritten
+                            && transaction.keyLocks().lock(key, strength, LockWait.NEVER);
+            if (!isWritten
+                    && !mayKeepVersion
+                    && !transaction.keyLocks().lock(key, strength, wait)) {
                 return busy();
             }
             var now = transaction.getNewest(key, newestRows);
@@ -179,7 +183,7 @@ final class RowLock implements AutoCloseable {
                 return isEnough ? LockResult.UNCHANGED : LockResult.CHANGED;
             }
             if (now == null) {
-                transaction.releaseLock(key);
+                transaction.keyLocks().release(key);
             }
             if (move == null || move.to() == null) {
                 return LockResult.DELETED;

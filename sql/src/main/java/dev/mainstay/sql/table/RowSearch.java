@@ -54,10 +54,10 @@ final class RowSearch {
 
     private @Nullable Found lockIfMatching(
             byte[] key, Map<Integer, @Nullable Object> wanted, RowLockMode strength) {
-        transaction.lock(key, strength, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, strength, LockWait.BLOCK);
         var stored = transaction.getNewest(key);
         if (stored == null) {
-            transaction.releaseLock(key);
+            transaction.keyLocks().release(key);
             return null;
         }
         @Nullable Object[] row = layout.decode(key, stored.value(), stored.offset(), transaction);

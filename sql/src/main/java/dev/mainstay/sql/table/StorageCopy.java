@@ -37,7 +37,7 @@ record StorageCopy(TableRewrite.Context source, Transaction target) {
 
     /// Copies the keys under one prefix to another of the same length.
     private void copy(byte[] from, byte[] to, Consumer<byte[]> adjustValue) {
-        target.addPrivateRange(to, IndexKeys.endOfPrefix(to));
+        target.privateRanges().add(to, IndexKeys.endOfPrefix(to));
         try (var rows = source.transaction().scan(from, IndexKeys.endOfPrefix(from), false)) {
             while (rows.next()) {
                 Interrupts.check();

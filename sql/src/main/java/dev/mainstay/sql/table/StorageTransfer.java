@@ -20,7 +20,7 @@ public final class StorageTransfer {
 
     /// Returns whether the transaction has given the table its storage.
     public static boolean isPrivate(Relation table, Transaction transaction) {
-        return transaction.isPrivate(TableLayout.prefix(table.storage()));
+        return transaction.privateRanges().contains(TableLayout.prefix(table.storage()));
     }
 
     /// Inserts the rows of one storage of a table into another, with the locks and the checks of
@@ -42,7 +42,7 @@ public final class StorageTransfer {
         } catch (SqlException e) {
             throw transaction.writerLocks().inOrder(e);
         }
-        transaction.awaitPipelinedLocks();
+        transaction.keyLocks().awaitPipelined();
         foreignKeys.runQueued();
     }
 

@@ -61,9 +61,9 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void begin(Transaction transaction, int storage) {
         var from = TableLayout.prefix(storage);
-        transaction.addPrivateRange(from, IndexKeys.endOfPrefix(from));
+        transaction.privateRanges().add(from, IndexKeys.endOfPrefix(from));
         var chunks = LargeValue.prefix(storage);
-        transaction.addPrivateRange(chunks, IndexKeys.endOfPrefix(chunks));
+        transaction.privateRanges().add(chunks, IndexKeys.endOfPrefix(chunks));
     }
 
     @Override
@@ -149,7 +149,7 @@ public final class StoredRewrite implements TableRewrite {
         // Index expressions may call functions of the table's owner.
         context.env()
                 .session()
-                .backend()
+                .identity()
                 .runRestricted(table.owner(), () -> build(context, table, index));
         if (index.isValid()) {
             var from = TableLayout.prefix(table.storage());
@@ -490,7 +490,7 @@ public final class StoredRewrite implements TableRewrite {
             }
             forEach(table, execution, differences::addStored);
             differences.write();
-            context.transaction().awaitPipelinedLocks();
+            context.transaction().keyLocks().awaitPipelined();
         }
     }
 }

@@ -293,13 +293,13 @@ final class TableWriter {
     /// unique keys, other transactions may still add references to it.
     void update(byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
         counts.add(Kind.UPDATED);
-        transaction.lock(key, RowLockMode.REWRITE, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, RowLockMode.REWRITE, LockWait.BLOCK);
         byte[] newKey = key;
         if (primary != null) {
             @Nullable Object[] values = primary.values(now);
             newKey = primary.uniqueKey(sink, values);
             if (!Arrays.equals(key, newKey)) {
-                transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
+                transaction.keyLocks().lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
                 Objects.requireNonNull(primaryKeys).lock(values, newKey);
                 transaction.delete(key);
                 transaction.moves().moved(key, newKey);
@@ -332,7 +332,7 @@ final class TableWriter {
 
     /// @param isMoved whether an UPDATE moves the row to another partition
     void delete(byte[] key, @Nullable Object[] row, boolean isMoved) {
-        transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
+        transaction.keyLocks().lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
         counts.add(Kind.DELETED);
         transaction.delete(key);
         if (isMoved) {

@@ -49,12 +49,14 @@ final class UniqueKeys {
     /// taken or the lock cannot be requested that way.
     private boolean lockFreeKeyAsync(@Nullable Object[] values, byte[] key) {
         return rowWithKey(key) == null
-                && transaction.lockPipelined(
-                        key,
-                        RowLockMode.UPDATE,
-                        () -> {
-                            throw duplicateKey(values);
-                        });
+                && transaction
+                        .keyLocks()
+                        .lockPipelined(
+                                key,
+                                RowLockMode.UPDATE,
+                                () -> {
+                                    throw duplicateKey(values);
+                                });
     }
 
     /// Returns the key of the row that has a unique key. If no row has it, locks the unique key for
@@ -80,7 +82,7 @@ final class UniqueKeys {
                 }
             }
             if (lock != null) {
-                transaction.lock(owner, lock, LockWait.BLOCK);
+                transaction.keyLocks().lock(owner, lock, LockWait.BLOCK);
             }
             if (hasKey(owner, key) && !removeIfStale(key, owner)) {
                 return owner;
@@ -142,7 +144,7 @@ final class UniqueKeys {
         if (Arrays.equals(named, rowWithKey(key)) && stored.rowWith(named, key) == null) {
             transaction.delete(key);
         } else {
-            transaction.releaseLock(key);
+            transaction.keyLocks().release(key);
         }
         return true;
     }

@@ -84,7 +84,7 @@ final class ValidIndex implements IndexWriter {
         for (var entry : old.values()) {
             if (entry.isUnique() || (keys.index().isDeferrable() && keys.index().isBtree())) {
                 // Checks of the key that the row gives up must wait.
-                transaction.lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
+                transaction.keyLocks().lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
             }
             transaction.delete(entry.key());
         }

@@ -3,7 +3,6 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockRequest;
-import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -114,11 +113,11 @@ public final class LoadLocks {
     /// @param lockTimeoutMillis the session's timeout, which does not apply to this wait
     public void awaitSwaps(long lockTimeoutMillis) {
         var request = ofLoad(DATABASE, RowLockMode.UPDATE);
-        locks.setTimeout(LockTable.nanos(SWAP_WAIT_MILLIS));
+        locks.setTimeoutMillis(SWAP_WAIT_MILLIS);
         try {
             locks.passThrough(request.key(), () -> takeInTime(request));
         } finally {
-            locks.setTimeout(LockTable.nanos(lockTimeoutMillis));
+            locks.setTimeoutMillis(lockTimeoutMillis);
         }
     }
 
@@ -168,7 +167,7 @@ public final class LoadLocks {
         var locks = transaction.locks;
         var loadedKey = ByteBuffer.wrap(key.clone()).putInt(1, storage).array();
         if (!locks.holds(request) && transaction.store().record(loadedKey) != null) {
-            transaction.awaitPipelinedLocks();
+            transaction.keyLocks().awaitPipelined();
             locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
         }
     }

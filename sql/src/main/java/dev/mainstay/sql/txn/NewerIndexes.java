@@ -28,7 +28,8 @@ public final class NewerIndexes {
     ///
     /// @param from,to the keys of the table's rows
     public void noteBuild(int table, int storage, byte[] from, byte[] to) {
-        if (transaction.isolation() == Isolation.READ_COMMITTED || transaction.isPrivate(from)) {
+        if (transaction.isolation() == Isolation.READ_COMMITTED
+                || transaction.privateRanges().contains(from)) {
             return;
         }
         try (var newest = store.open()) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// A marker in the store says that a range is being loaded (see [DeadRanges]). The commit deletes
 /// the marker, and fails if it is already gone: the leader deletes the markers and rows of
 /// transactions that it does not know.
-final class PrivateRanges {
+public final class PrivateRanges {
 
     /// Larger runs make fewer files, but short transactions wait longer behind them in the log.
     private static final int RUN_BYTES_MAX = 4 << 20;
@@ -90,9 +90,9 @@ final class PrivateRanges {
         return loadId;
     }
 
-    /// Adds a range, which must be empty in the store and overlap no other. Does nothing if the
-    /// range was added before.
-    void add(byte[] from, byte[] to) {
+    /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
+    /// one commits, as with a table that it has just created. Such keys need no locks.
+    public void add(byte[] from, byte[] to) {
         if (byStart.containsKey(from)) {
             return;
         }
@@ -167,7 +167,7 @@ final class PrivateRanges {
         lastFound = null;
     }
 
-    boolean contains(byte[] key) {
+    public boolean contains(byte[] key) {
         return find(key) != null;
     }
 

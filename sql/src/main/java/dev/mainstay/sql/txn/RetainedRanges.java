@@ -44,7 +44,8 @@ public final class RetainedRanges {
     public static void discard(
             Transaction transaction, byte[] from, byte[] to, boolean isRetained) {
         if (isRetained
-                && (!transaction.isPrivate(from) || transaction.beforeImages().isDecoded())
+                && (!transaction.privateRanges().contains(from)
+                        || transaction.beforeImages().isDecoded())
                 && transaction.store().allows(Feature.RETAINED_RANGES)) {
             transaction.put(DeadRanges.key(DeadRanges.RETAINED, from), to);
         } else {

@@ -6,8 +6,9 @@ import java.util.List;
 
 /// The savepoints of one transaction. Each is a mark in all parts of the transaction's state. Not
 /// thread-safe.
-final class Savepoints {
+public final class Savepoints {
 
+    private final Transaction transaction;
     private final WriteBuffer buffer;
     private final PrivateRanges privateRanges;
     private final DeferredChecks deferred;
@@ -27,8 +28,9 @@ final class Savepoints {
             long locks,
             long largeObjects) {}
 
-    Savepoints(Transaction transaction, PrivateRanges privateRanges) {
-        this.privateRanges = privateRanges;
+    Savepoints(Transaction transaction) {
+        this.transaction = transaction;
+        privateRanges = transaction.privateRanges;
         tables = transaction.tables();
         buffer = transaction.buffer;
         deferred = transaction.deferred();
@@ -38,7 +40,11 @@ final class Savepoints {
         largeObjects = transaction.snapshots().largeObjects();
     }
 
-    int mark() {
+    /// Sets a savepoint, to which [#rollbackTo] restores the writes, the read set and the locks.
+    /// Savepoints nest.
+    public int mark() {
+        // Lock requests in flight belong to the work before the savepoint.
+        transaction.keyLocks().awaitPipelined();
         privateRanges.settle();
         marks.add(
                 new Mark(
@@ -52,10 +58,14 @@ final class Savepoints {
         return marks.size() - 1;
     }
 
-    /// Rolls back everything but the locks.
-    ///
-    /// @param isReadRelied whether the reads made since the mark stay in the read set
-    void rollbackTo(int number, boolean isReadRelied) {
+    public void rollbackTo(int number) {
+        restartAt(number);
+        unlockSince(number);
+    }
+
+    /// Like [#rollbackTo], but keeps the locks, for a statement that restarts.
+    public void restartAt(int number) {
+        transaction.keyLocks().giveUp();
         var mark = marks.get(number);
         buffer.rollbackTo(mark.writes);
         privateRanges.rollbackTo(mark.privateRanges);
@@ -63,20 +73,22 @@ final class Savepoints {
         moves.rollbackTo(mark.moves);
         largeObjects.rollbackTo(mark.largeObjects);
 
-        if (!isReadRelied) {
+        if (transaction.isolation() != Isolation.SERIALIZABLE) {
             // Other transactions may change what only the undone work depended on.
             readSet.rollbackTo(mark.relied);
         }
         release(number + 1);
     }
 
-    void unlockSince(int number) {
+    /// Releases the locks taken since a savepoint. Only [#rollbackTo] may follow.
+    public void unlockSince(int number) {
+        transaction.keyLocks().giveUp();
         locks.rollbackTo(marks.get(number).locks);
         tables.forgetChecks();
     }
 
-    /// Forgets a savepoint and all later ones.
-    void release(int number) {
+    /// Forgets a savepoint and all later ones, and keeps the work done since.
+    public void release(int number) {
         marks.subList(Math.min(number, marks.size()), marks.size()).clear();
         privateRanges.keepBelow(marks.isEmpty() ? 0 : marks.getLast().privateRanges);
         if (marks.isEmpty()) {

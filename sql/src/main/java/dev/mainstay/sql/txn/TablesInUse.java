@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
-import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.owner.OwnedLocks;
@@ -148,7 +147,7 @@ public final class TablesInUse {
         if (held.hasLost()) {
             held.release();
         }
-        held.setTimeout(LockTable.nanos(timeoutMillis));
+        held.setTimeoutMillis(timeoutMillis);
         held.beginStatement();
         transaction.checkCancelled();
         held.take(request(relation, mode), LockWait.BLOCK);

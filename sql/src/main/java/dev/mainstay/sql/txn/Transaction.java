@@ -3,23 +3,16 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
-import dev.mainstay.sql.txn.lock.LockRequest;
-import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
-import dev.mainstay.sql.txn.lock.LockWait;
-import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.owner.LocalLockOwners;
 import dev.mainstay.sql.txn.owner.OwnedLocks;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
-import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction: it reads a snapshot, buffers its writes, and commits as one log command that
@@ -57,7 +50,7 @@ public final class Transaction {
     public final WriteCounts written = new WriteCounts();
     private final DeferredChecks deferred = new DeferredChecks();
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
-    final PendingLocks pendingLocks;
+    private final KeyLocks keyLocks;
     final ReusedKeys reusedKeys;
 
     private int command;
@@ -91,10 +84,10 @@ public final class Transaction {
         privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, ids, locks);
         readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
-        pendingLocks = new PendingLocks(this, store, this::isOwn);
+        keyLocks = new KeyLocks(this, store);
         moves = new RowMoves(this, store, privateRanges, collectionLimit());
         reusedKeys = new ReusedKeys(store);
-        savepoints = new Savepoints(this, privateRanges);
+        savepoints = new Savepoints(this);
     }
 
     public ReplicatedStore store() {
@@ -227,7 +220,7 @@ public final class Transaction {
             return own.value() == null ? null : new StoredValue(own.value(), 0, 0);
         }
         var record = rows == null ? store.record(key) : rows.record(key);
-        return isPrivate(key) ? StoredValue.own(record) : StoredValue.of(record);
+        return privateRanges.contains(key) ? StoredValue.own(record) : StoredValue.of(record);
     }
 
     /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.
@@ -258,7 +251,8 @@ public final class Transaction {
     private MergedCursor merged(
             ReadView view, int command, byte[] from, byte @Nullable [] to, boolean isDescending) {
         var stored = view.records(from, to, isDescending);
-        return new MergedCursor(stored, buffer, command, from, to, isDescending, isPrivate(from));
+        return new MergedCursor(
+                stored, buffer, command, from, to, isDescending, privateRanges.contains(from));
     }
 
     public void put(byte[] key, byte[] value) {
@@ -295,77 +289,21 @@ public final class Transaction {
         return isUnlimited;
     }
 
-    /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
-    /// one commits, as with a table that it has just created. Such keys need no locks; see
-    /// [PrivateRanges].
-    public void addPrivateRange(byte[] from, byte[] to) {
-        privateRanges.add(from, to);
+    public OwnedLocks locks() {
+        return locks;
     }
 
-    /// Locks a key until the transaction ends. Returns false only with [LockWait#NEVER]. Under
-    /// REPEATABLE READ and SERIALIZABLE, fails with 40001 if the key has changed since the
-    /// snapshot.
-    public boolean lock(byte[] key, RowLockMode strength, LockWait wait) {
-        if (privateRanges.contains(key)) {
-            return true;
-        }
-        var request = new LockRequest(Key.wrap(key), strength.mode());
-        if (locks.holds(request)) {
-            return true;
-        }
-        checkCancelled();
-        // As in PostgreSQL, a row that has changed already is not waited for.
-        checkUnchanged(key, strength);
-        boolean isTaken = locks.take(request, wait);
-        if (isTaken) {
-            checkUnchanged(key, strength);
-        }
-        return isTaken;
-    }
-
-    /// Catalog keys are exempt, because DDL compares catalog objects itself.
-    void checkUnchanged(byte[] key, RowLockMode strength) {
-        if (isolation != Isolation.READ_COMMITTED
-                && key[0] != Keyspace.CATALOG
-                && !hasWritten(key)) {
-            ReadSet.checkUnchanged(
-                    store.record(key), snapshots.current().view().record(key), strength);
-        }
-    }
-
-    /// Requests the lock of a key that this transaction has not written, without waiting for the
-    /// reply. Returns false and requests nothing if that would save no round trip.
-    ///
-    /// @param clash for a key that is being inserted: runs before [#awaitPipelinedLocks] returns if
-    ///   another transaction has stored the key
-    public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
-        return pendingLocks.add(key, strength, clash);
-    }
-
-    /// Waits for all locks that [#lockPipelined] requested. Must be called at the end of each
-    /// statement.
-    public void awaitPipelinedLocks() {
-        pendingLocks.settle();
+    public KeyLocks keyLocks() {
+        return keyLocks;
     }
 
     public WriterLocks writerLocks() {
-        return new WriterLocks(this, store, locks, readSet, this::isOwn);
+        return new WriterLocks(this);
     }
 
-    public boolean isPrivate(byte[] key) {
-        return privateRanges.contains(key);
-    }
-
-    private boolean isOwn(byte[] key) {
+    /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
+    boolean isOwn(byte[] key) {
         return privateRanges.contains(key) || hasWritten(key);
-    }
-
-    /// Releases the lock of a key whose row is gone, so that others can insert the key. Does
-    /// nothing if this transaction has written the key.
-    public void releaseLock(byte[] key) {
-        if (!privateRanges.contains(key) && !hasWritten(key)) {
-            locks.reduce(Map.of(Key.wrap(key), 0));
-        }
     }
 
     /// Sets how fresh later snapshots must be. The default is [Recency#STRICT].
@@ -375,16 +313,6 @@ public final class Transaction {
 
     public Recency recency() {
         return recency;
-    }
-
-    /// Sets `lock_timeout` for later waits; 0 for no limit.
-    public void setLockTimeout(long millis) {
-        locks.setTimeout(LockTable.nanos(millis));
-    }
-
-    /// Returns the lock that the transaction waits for, or null. Any thread.
-    public @Nullable LockStatus awaitedLock() {
-        return locks.awaited();
     }
 
     /// Whether the transaction has written or deleted a key.
@@ -415,6 +343,14 @@ public final class Transaction {
                 && !privateRanges.hasJustSent(key, currentCommand());
     }
 
+    public PrivateRanges privateRanges() {
+        return privateRanges;
+    }
+
+    public Savepoints savepoints() {
+        return savepoints;
+    }
+
     public ReadSet readSet() {
         return readSet;
     }
@@ -429,36 +365,6 @@ public final class Transaction {
 
     public TablesInUse tables() {
         return tables;
-    }
-
-    /// Sets a savepoint, to which [#rollbackTo] restores the writes, the read set and the locks.
-    /// Savepoints nest.
-    public int mark() {
-        // Lock requests in flight belong to the work before the savepoint.
-        pendingLocks.settle();
-        return savepoints.mark();
-    }
-
-    /// Forgets a savepoint and all later ones, and keeps the work done since.
-    public void release(int mark) {
-        savepoints.release(mark);
-    }
-
-    public void rollbackTo(int mark) {
-        restartAt(mark);
-        savepoints.unlockSince(mark);
-    }
-
-    /// Releases the locks taken since a savepoint. Only [#rollbackTo] may follow.
-    public void unlockSince(int mark) {
-        pendingLocks.giveUp();
-        savepoints.unlockSince(mark);
-    }
-
-    /// Like [#rollbackTo], but keeps the locks, for a statement that restarts.
-    public void restartAt(int mark) {
-        pendingLocks.giveUp();
-        savepoints.rollbackTo(mark, isolation == Isolation.SERIALIZABLE);
     }
 
     /// Cancels the current statement, and any wait of it, with 57014. Any thread.

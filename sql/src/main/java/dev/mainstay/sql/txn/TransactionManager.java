@@ -85,7 +85,7 @@ public final class TransactionManager {
             Isolation isolation, boolean isReadOnly, long lockTimeoutMillis, SessionLocks session) {
         var transaction =
                 new Transaction(store, ids, owners, session, isolation, isReadOnly, heapLimit);
-        transaction.setLockTimeout(lockTimeoutMillis);
+        transaction.locks().setTimeoutMillis(lockTimeoutMillis);
         return transaction;
     }
 

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that a statement takes in order to write, and gives up again if it does not write.
@@ -30,27 +29,18 @@ public final class WriterLocks {
     private final OwnedLocks locks;
     private final ReadSet readSet;
 
-    /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
-    private final Predicate<byte[]> isOwn;
-
-    WriterLocks(
-            Transaction transaction,
-            ReplicatedStore store,
-            OwnedLocks locks,
-            ReadSet readSet,
-            Predicate<byte[]> isOwn) {
-        this.readSet = readSet;
+    WriterLocks(Transaction transaction) {
         this.transaction = transaction;
-        this.store = store;
-        this.locks = locks;
-        this.isOwn = isOwn;
+        store = transaction.store();
+        locks = transaction.locks;
+        readSet = transaction.readSet();
     }
 
     /// Locks a unique key in order to insert it. Returns false, without the lock, if another
     /// transaction has stored the key meanwhile.
     public boolean lockIfAbsent(byte[] key) {
-        if (isOwn.test(key)) {
-            return transaction.lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
+        if (transaction.isOwn(key)) {
+            return transaction.keyLocks().lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         }
         transaction.checkCancelled();
         var stored = Key.wrap(key);
@@ -83,8 +73,10 @@ public final class WriterLocks {
     public @Nullable RowPosition lockFollowing(
             RowPosition row, RowLockMode strength, LockWait wait) {
         var key = row.key().bytes();
-        if (hasFixedSnapshot() || isOwn.test(key) || !store.allows(Feature.FOLLOWING_LOCKS)) {
-            return transaction.lock(key, strength, wait) ? row : null;
+        if (hasFixedSnapshot()
+                || transaction.isOwn(key)
+                || !store.allows(Feature.FOLLOWING_LOCKS)) {
+            return transaction.keyLocks().lock(key, strength, wait) ? row : null;
         }
         transaction.checkCancelled();
         return locks.takeFollowing(row, strength.mode(), wait).orElse(null);
@@ -115,7 +107,7 @@ public final class WriterLocks {
     /// the locks which were not held before.
     public Runnable lockAll(List<Wanted> wanted, LockWait wait) {
         transaction.checkCancelled();
-        transaction.awaitPipelinedLocks();
+        transaction.keyLocks().awaitPipelined();
         var before = new HashMap<Key, Integer>();
         var requests = new ArrayList<LockRequest>();
         for (var one : wanted) {
@@ -135,42 +127,26 @@ public final class WriterLocks {
         return () -> locks.reduce(before);
     }
 
-    /// Requests locks without waiting for the replies. Returns false and requests nothing if that
-    /// would save few round trips.
-    ///
-    /// @param check runs before [Transaction#awaitPipelinedLocks] returns, and must call
-    ///   [#lockAll], since some requests may not have been sent
-    public boolean requestAllThenCheck(List<Wanted> wanted, Runnable check) {
-        return transaction.pendingLocks.addAllIfLarge(
-                wanted.stream().map(Wanted::request).toList(), check);
-    }
-
     /// Whether locks are granted by another node.
     public boolean isRemote() {
         return store.term() == 0;
     }
 
-    /// Requests a row's lock without waiting for the reply. Returns false and requests nothing if
-    /// that would save few round trips.
-    ///
-    /// @param check runs with the lock, before [Transaction#awaitPipelinedLocks] returns
-    public boolean lockThenCheck(byte[] row, RowLockMode strength, Runnable check) {
-        return transaction.pendingLocks.addIfLarge(row, strength, check);
-    }
-
     /// Waits until a lock could be granted, but does not keep it. Fails with 40001 as
-    /// [Transaction#lock] does, even if the transaction has locked the key in order to insert it.
+    /// [KeyLocks#lock] does, even if the transaction has locked the key in order to insert it.
     public void awaitLock(byte[] key, RowLockMode strength) {
-        if (!isOwn.test(key)) {
-            transaction.checkUnchanged(key, strength);
-            locks.passThrough(Key.wrap(key), () -> transaction.lock(key, strength, LockWait.BLOCK));
+        if (!transaction.isOwn(key)) {
+            transaction.keyLocks().checkUnchanged(key, strength);
+            locks.passThrough(
+                    Key.wrap(key),
+                    () -> transaction.keyLocks().lock(key, strength, LockWait.BLOCK));
         }
     }
 
     /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
     /// [#awaitLock], this does not fail if the row is gone by then.
     public void awaitOwnerOfKey(byte[] row, RowLockMode strength) {
-        if (!isOwn.test(row)) {
+        if (!transaction.isOwn(row)) {
             transaction.checkCancelled();
             var request = new LockRequest(Key.wrap(row), strength.mode());
             locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
@@ -181,7 +157,7 @@ public final class WriterLocks {
     /// key before the next writer can change that key.
     public <T extends @Nullable Object> T awaitFollowing(
             RowPosition row, Function<byte[], T> check) {
-        if (hasFixedSnapshot() || isOwn.test(row.key().bytes())) {
+        if (hasFixedSnapshot() || transaction.isOwn(row.key().bytes())) {
             awaitOwnerOfKey(row.key().bytes(), RowLockMode.EXISTENCE);
             return check.apply(row.key().bytes());
         }
@@ -198,20 +174,22 @@ public final class WriterLocks {
     /// the wait for a key or its duplicate key error.
     public SqlException inOrder(SqlException error) {
         if (DATA_ERROR_CLASSES.contains(error.state().code().substring(0, 2))) {
-            transaction.awaitPipelinedLocks();
+            transaction.keyLocks().awaitPipelined();
         }
         return error;
     }
 
     /// Whether a stored key is hidden by the snapshot of REPEATABLE READ or SERIALIZABLE.
     public boolean isAfterSnapshot(byte[] key) {
-        return hasFixedSnapshot() && !isOwn.test(key) && transaction.getCommitted(key) == null;
+        return hasFixedSnapshot()
+                && !transaction.isOwn(key)
+                && transaction.getCommitted(key) == null;
     }
 
     /// Returns a key's value in the snapshot of REPEATABLE READ or SERIALIZABLE. Returns null under
     /// READ COMMITTED, and for a key that this transaction has written.
     public @Nullable StoredValue inFixedSnapshot(byte[] key) {
-        return hasFixedSnapshot() && !isOwn.test(key) ? transaction.getCommitted(key) : null;
+        return hasFixedSnapshot() && !transaction.isOwn(key) ? transaction.getCommitted(key) : null;
     }
 
     /// A SERIALIZABLE transaction that has found a unique key free must not learn from a duplicate
@@ -231,7 +209,7 @@ public final class WriterLocks {
     /// @param kept the lock that remains in their place
     public void unlockForWriting(byte[] key, @Nullable RowLockMode kept) {
         var stored = Key.wrap(key);
-        if (!isOwn.test(key) && (locks.modes(stored) & LockRequest.WRITE_MODES) != 0) {
+        if (!transaction.isOwn(key) && (locks.modes(stored) & LockRequest.WRITE_MODES) != 0) {
             if (kept != null) {
                 locks.ask(new LockRequest(stored, kept.mode()), LockWait.BLOCK);
             }

@@ -11,7 +11,7 @@
 /// - Writing: [WriteBuffer], [WriteCounts], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
 ///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
 ///   [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
-/// - Which locks a transaction takes: [PendingLocks], [WriterLocks], [TablesInUse], [SlotLock],
+/// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
 ///   [LoadLocks].
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],
 ///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow].

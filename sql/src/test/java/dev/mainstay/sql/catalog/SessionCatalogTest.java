@@ -78,10 +78,10 @@ class SessionCatalogTest {
     @Test
     void rollbackToSavepoint_takesChangesBack() {
         one.create("kept");
-        int mark = one.transaction.mark();
+        int mark = one.transaction.savepoints().mark();
         one.create("gone");
         one.drop("public");
-        one.transaction.rollbackTo(mark);
+        one.transaction.savepoints().rollbackTo(mark);
 
         assertThat(one.statement().namespace("gone")).isNull();
         assertThat(one.statement().namespace("public")).isNotNull();

@@ -43,7 +43,7 @@ class SpilledLocksTest {
     private static Transaction lockEvenRows(TransactionManager transactions) {
         var transaction = begin(transactions);
         for (int i = 0; i < ROWS; i += 2) {
-            transaction.lock(row(1, i), RowLockMode.REWRITE, LockWait.BLOCK);
+            transaction.keyLocks().lock(row(1, i), RowLockMode.REWRITE, LockWait.BLOCK);
         }
         transaction.put(row(1, 0), new byte[] {1});
         return transaction;
@@ -51,7 +51,8 @@ class SpilledLocksTest {
 
     private static boolean isFree(TransactionManager transactions, int number) {
         var transaction = begin(transactions);
-        boolean isFree = transaction.lock(row(1, number), RowLockMode.UPDATE, LockWait.NEVER);
+        boolean isFree =
+                transaction.keyLocks().lock(row(1, number), RowLockMode.UPDATE, LockWait.NEVER);
         transactions.rollback(transaction);
         return isFree;
     }
@@ -87,13 +88,13 @@ class SpilledLocksTest {
             int choice = random.nextInt(1_000);
             if (choice < 900) {
                 var mode = List.of(RowLockMode.values()).get(1 + random.nextInt(6));
-                answers.add(owners[who].lock(row, mode, LockWait.NEVER));
+                answers.add(owners[who].keyLocks().lock(row, mode, LockWait.NEVER));
             } else if (choice < 985 && marks[who] < 0) {
                 owners[who].writerLocks().unlockForWriting(row, null);
             } else if (choice >= 990 && choice < 993) {
-                marks[who] = owners[who].mark();
+                marks[who] = owners[who].savepoints().mark();
             } else if (choice >= 993 && choice < 998 && marks[who] >= 0) {
-                owners[who].rollbackTo(marks[who]);
+                owners[who].savepoints().rollbackTo(marks[who]);
             } else if (choice >= 998) {
                 transactions.rollback(owners[who]);
                 owners[who] = begin(transactions);
@@ -109,18 +110,21 @@ class SpilledLocksTest {
         var large = lockEvenRows(follower);
         var small = begin(leader);
         small.session.setDeadlockTimeout(1);
-        small.lock(row(1, 1), RowLockMode.UPDATE, LockWait.BLOCK);
+        small.keyLocks().lock(row(1, 1), RowLockMode.UPDATE, LockWait.BLOCK);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Boolean> waiting =
-                    threads.submit(() -> small.lock(row(1, 2), RowLockMode.SHARE, LockWait.BLOCK));
-            while (small.awaitedLock() == null && !waiting.isDone()) {
+                    threads.submit(() ->
+                            small.keyLocks().lock(row(1, 2), RowLockMode.SHARE, LockWait.BLOCK));
+            while (small.locks().awaited() == null && !waiting.isDone()) {
                 Thread.sleep(1);
             }
             try {
                 for (int i = 0; i < 50; i++) {
-                    large.lock(row(2, i), RowLockMode.UPDATE, LockWait.BLOCK);
+                    large.keyLocks().lock(row(2, i), RowLockMode.UPDATE, LockWait.BLOCK);
                 }
-                assertThatThrownBy(() -> large.lock(row(1, 1), RowLockMode.UPDATE, LockWait.BLOCK))
+                assertThatThrownBy(() ->
+                                large.keyLocks()
+                                        .lock(row(1, 1), RowLockMode.UPDATE, LockWait.BLOCK))
                         .hasMessage("deadlock detected");
                 assertThat(waiting).isNotDone();
             } finally {

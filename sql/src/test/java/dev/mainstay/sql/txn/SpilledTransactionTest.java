@@ -149,18 +149,21 @@ class SpilledTransactionTest {
         private void changeSavepoints(int choice) {
             if (savepoints.isEmpty() || choice < 995) {
                 savepoints.add(
-                        new Savepoint(transaction.mark(), new TreeMap<>(newest), cursors.size()));
+                        new Savepoint(
+                                transaction.savepoints().mark(),
+                                new TreeMap<>(newest),
+                                cursors.size()));
                 return;
             }
             int index = Math.max(0, savepoints.size() - 1 - random.nextInt(2));
             var savepoint = savepoints.get(index);
             if (choice < 998) {
-                transaction.release(savepoint.mark);
+                transaction.savepoints().release(savepoint.mark);
                 savepoints.subList(index, savepoints.size()).clear();
                 return;
             }
             closeCursors(savepoint.cursors);
-            transaction.rollbackTo(savepoint.mark);
+            transaction.savepoints().rollbackTo(savepoint.mark);
             savepoints.subList(index + 1, savepoints.size()).clear();
             newest = new TreeMap<>(savepoint.rows);
             nextCommand();
@@ -198,7 +201,7 @@ class SpilledTransactionTest {
         transactions = replica.newTransactionManager(heapLimit);
         var random = new Random(seed + Long.getLong("seed", 0));
         var run = new Run(random, 1);
-        run.transaction.addPrivateRange(bytes("t"), bytes("u"));
+        run.transaction.privateRanges().add(bytes("t"), bytes("u"));
         for (int round = 0; round < 150; round++) {
             for (int i = random.nextInt(100); i > 0; i--) {
                 var key = key(run.keys++);
@@ -223,9 +226,9 @@ class SpilledTransactionTest {
         var transaction = begin(Isolation.READ_COMMITTED);
         int mark = 0;
         for (int i = 0; i < 300; i++) {
-            mark = i == 100 ? transaction.mark() : mark;
+            mark = i == 100 ? transaction.savepoints().mark() : mark;
             if (i == 200) {
-                transaction.rollbackTo(mark);
+                transaction.savepoints().rollbackTo(mark);
             }
             transaction.readSet().expectAbsent(key(i));
         }
@@ -252,16 +255,16 @@ class SpilledTransactionTest {
     @Test
     void rollbackTo_takesBackALoadIntoAPrivateRange() {
         var transaction = begin(Isolation.READ_COMMITTED);
-        transaction.addPrivateRange(key(0), key(1_000));
+        transaction.privateRanges().add(key(0), key(1_000));
         for (int i = 0; i < 100; i++) {
             transaction.put(key(i), bytes("kept"));
         }
         transaction.nextCommand();
-        int mark = transaction.mark();
+        int mark = transaction.savepoints().mark();
         for (int i = 50; i < 200; i++) {
             transaction.put(key(i), bytes("undone"));
         }
-        transaction.rollbackTo(mark);
+        transaction.savepoints().rollbackTo(mark);
         transactions.commit(transaction);
 
         assertThat(committed()).hasSize(100).allMatch(row -> row.getValue().equals("kept"));

@@ -103,10 +103,10 @@ class TransactionTest {
     void rollbackTo_takesWritesBack() {
         var transaction = begin(Isolation.READ_COMMITTED);
         transaction.put(bytes("a"), bytes("1"));
-        int mark = transaction.mark();
+        int mark = transaction.savepoints().mark();
         transaction.put(bytes("a"), bytes("2"));
         transaction.put(bytes("b"), bytes("2"));
-        transaction.rollbackTo(mark);
+        transaction.savepoints().rollbackTo(mark);
         transaction.nextCommand();
 
         assertThat(rows(transaction, false)).containsExactly("a1");
@@ -131,7 +131,8 @@ class TransactionTest {
         var fixed = begin(Isolation.REPEATABLE_READ);
         committed("a", "2");
 
-        assertThatThrownBy(() -> fixed.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK))
+        assertThatThrownBy(
+                        () -> fixed.keyLocks().lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK))
                 .isInstanceOfSatisfying(
                         SqlException.class,
                         e -> assertThat(e.state()).isEqualTo(SqlState.T_R_SERIALIZATION_FAILURE));
@@ -160,13 +161,14 @@ class TransactionTest {
     @Test
     void lock_waitsForTheHolder_thenSeesWhatItWrote() throws Exception {
         var first = begin(Isolation.READ_COMMITTED);
-        first.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
+        first.keyLocks().lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
         var second = begin(Isolation.READ_COMMITTED);
-        assertThat(second.lock(bytes("a"), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(second.keyLocks().lock(bytes("a"), RowLockMode.UPDATE, LockWait.NEVER))
+                .isFalse();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var waiting =
                     threads.submit(() -> {
-                        second.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
+                        second.keyLocks().lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
                         return second.getNewest(bytes("a")) != null;
                     });
             first.put(bytes("a"), bytes("1"));
@@ -180,8 +182,8 @@ class TransactionTest {
     void circle_ofWaitingTransactions_endsOne() throws Exception {
         var one = begin(Isolation.READ_COMMITTED);
         var other = begin(Isolation.READ_COMMITTED);
-        one.lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
-        other.lock(bytes("b"), RowLockMode.UPDATE, LockWait.BLOCK);
+        one.keyLocks().lock(bytes("a"), RowLockMode.UPDATE, LockWait.BLOCK);
+        other.keyLocks().lock(bytes("b"), RowLockMode.UPDATE, LockWait.BLOCK);
         var begun = new CountDownLatch(2);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var first = threads.submit(() -> lockThenEnd(one, "b", begun));
@@ -197,7 +199,7 @@ class TransactionTest {
         begun.countDown();
         begun.await();
         try {
-            transaction.lock(bytes(key), RowLockMode.UPDATE, LockWait.BLOCK);
+            transaction.keyLocks().lock(bytes(key), RowLockMode.UPDATE, LockWait.BLOCK);
             return "locked";
         } catch (SqlException e) {
             return e.state().code();
@@ -249,7 +251,7 @@ class TransactionTest {
     @Test
     void load_thatWasTakenForLeftOver_ends_andLeavesNothing() {
         var load = begin(Isolation.READ_COMMITTED);
-        load.addPrivateRange(bytes("a"), bytes("b"));
+        load.privateRanges().add(bytes("a"), bytes("b"));
         var megabyte = new byte[1 << 20];
         for (int i = 10; i < 25; i++) {
             load.put(bytes("a" + i), megabyte);

@@ -134,7 +134,8 @@ class RemoteSessionsTest {
         assertThat(locked).isEqualTo(late.writerLocks().positionOf(key(4)));
         var other = begin(follower).writerLocks();
         assertThat(other.lockFollowing(row, RowLockMode.UPDATE, LockWait.NEVER)).isNull();
-        assertThat(begin(leader).lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+        assertThat(begin(leader).keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.NEVER))
+                .isTrue();
     }
 
     @Test
@@ -142,14 +143,17 @@ class RemoteSessionsTest {
         var inserting = writer(follower);
         for (int i = 0; i < 100; i++) {
             assertThat(
-                            inserting.lockPipelined(
-                                    key(i), RowLockMode.UPDATE, RemoteSessionsTest::clash))
+                            inserting
+                                    .keyLocks()
+                                    .lockPipelined(
+                                            key(i), RowLockMode.UPDATE, RemoteSessionsTest::clash))
                     .isTrue();
             inserting.put(key(i), new byte[] {1});
         }
-        inserting.awaitPipelinedLocks();
+        inserting.keyLocks().awaitPipelined();
 
-        assertThat(begin(leader).lock(key(99), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(begin(leader).keyLocks().lock(key(99), RowLockMode.UPDATE, LockWait.NEVER))
+                .isFalse();
         follower.commit(inserting);
         assertThat(begin(leader).getCommitted(key(99))).isNotNull();
     }
@@ -157,17 +161,21 @@ class RemoteSessionsTest {
     @Test
     void whoInsertsARowThatAnotherIsInserting_waits_andHearsOfIt() throws Exception {
         var faster = begin(leader);
-        faster.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
+        faster.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         faster.put(key(1), new byte[] {1});
         var slower = writer(follower);
         for (int i = 0; i < 3; i++) {
-            assertThat(slower.lockPipelined(key(i), RowLockMode.UPDATE, RemoteSessionsTest::clash))
+            assertThat(
+                            slower.keyLocks()
+                                    .lockPipelined(
+                                            key(i), RowLockMode.UPDATE, RemoteSessionsTest::clash))
                     .isTrue();
         }
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var waiting = threads.submit(slower::awaitPipelinedLocks);
+            var waiting = threads.submit(slower.keyLocks()::awaitPipelined);
             // Others of that node go on meanwhile.
-            assertThat(begin(follower).lock(key(9), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
+            assertThat(begin(follower).keyLocks().lock(key(9), RowLockMode.UPDATE, LockWait.BLOCK))
+                    .isTrue();
             assertThat(waiting.isDone()).isFalse();
             leader.commit(faster);
 
@@ -186,13 +194,13 @@ class RemoteSessionsTest {
         var transaction = node.begin(Isolation.READ_COMMITTED, false, 0, session);
         transaction.beginStatement(true);
         assertThat(transaction.tables().lockForWriting(7)).isTrue();
-        transaction.lock(key(row), RowLockMode.UPDATE, LockWait.BLOCK);
+        transaction.keyLocks().lock(key(row), RowLockMode.UPDATE, LockWait.BLOCK);
         return transaction;
     }
 
     private static String lockAndEnd(TransactionManager node, Transaction transaction, int row) {
         try {
-            transaction.lock(key(row), RowLockMode.UPDATE, LockWait.BLOCK);
+            transaction.keyLocks().lock(key(row), RowLockMode.UPDATE, LockWait.BLOCK);
             return "locked";
         } catch (SqlException e) {
             return String.valueOf(e.getMessage());
@@ -233,19 +241,20 @@ class RemoteSessionsTest {
         var session = session(follower, 1, 30);
         var victim = holder(follower, session, 1);
         var survivor = holder(leader, session(leader, 2, 60), 2);
-        survivor.lock(key(3), RowLockMode.UPDATE, LockWait.BLOCK);
-        assertThat(victim.lockPipelined(key(2), RowLockMode.UPDATE, () -> {})).isTrue();
+        survivor.keyLocks().lock(key(3), RowLockMode.UPDATE, LockWait.BLOCK);
+        assertThat(victim.keyLocks().lockPipelined(key(2), RowLockMode.UPDATE, () -> {})).isTrue();
         awaitBlocked(1);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var surviving = threads.submit(() -> lockAndEnd(leader, survivor, 1));
             awaitBlocked(2);
             session.setDeadlockTimeout(TimeUnit.HOURS.toMillis(2));
-            assertThat(victim.lockPipelined(key(3), RowLockMode.UPDATE, () -> {})).isTrue();
+            assertThat(victim.keyLocks().lockPipelined(key(3), RowLockMode.UPDATE, () -> {}))
+                    .isTrue();
             while (leader.locks().waits().count() < 2) {
                 Thread.sleep(1);
             }
 
-            assertThatThrownBy(victim::awaitPipelinedLocks).hasMessage("deadlock detected");
+            assertThatThrownBy(victim.keyLocks()::awaitPipelined).hasMessage("deadlock detected");
             follower.rollback(victim);
             assertThat(surviving.get()).isEqualTo("locked");
         }
@@ -347,14 +356,14 @@ class RemoteSessionsTest {
     @Test
     void whoGivesUp_doesNotWaitForLocksThatItAskedFor() {
         var holder = begin(leader);
-        holder.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
+        holder.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         var other = writer(follower);
-        other.lockPipelined(key(1), RowLockMode.UPDATE, RemoteSessionsTest::clash);
-        other.lockPipelined(key(2), RowLockMode.UPDATE, RemoteSessionsTest::clash);
+        other.keyLocks().lockPipelined(key(1), RowLockMode.UPDATE, RemoteSessionsTest::clash);
+        other.keyLocks().lockPipelined(key(2), RowLockMode.UPDATE, RemoteSessionsTest::clash);
 
         follower.rollback(other);
 
-        assertThat(holder.lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
+        assertThat(holder.keyLocks().lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
     }
 
     @Test
@@ -364,10 +373,10 @@ class RemoteSessionsTest {
         var here = leader.newSession(2, DatabaseKeys.FIRST);
         for (int i = 0; i < 200; i++) {
             var writer = begin(follower);
-            writer.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
+            writer.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
             follower.commit(writer);
             var next = begin(leader);
-            assertThat(next.lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+            assertThat(next.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
             leader.rollback(next);
             for (var session : List.of(there, here)) {
                 assertThat(session.take(name, false, false, LockWait.NEVER, 0, () -> {})).isTrue();
@@ -386,7 +395,7 @@ class RemoteSessionsTest {
                         0,
                         follower.newSession(1, DatabaseKeys.FIRST));
         frozen.beginStatement(true);
-        frozen.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
+        frozen.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
         frozen.put(key(2), new byte[] {1});
         var other =
                 leader.begin(
@@ -397,8 +406,9 @@ class RemoteSessionsTest {
         other.beginStatement(true);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var waiting =
-                    threads.submit(() -> other.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK));
-            while (other.awaitedLock() == null && !waiting.isDone()) {
+                    threads.submit(() ->
+                            other.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK));
+            while (other.locks().awaited() == null && !waiting.isDone()) {
                 Thread.onSpinWait();
             }
             assertThat(leader.lockOwners().blockers(2)).containsExactly(1);
@@ -417,12 +427,12 @@ class RemoteSessionsTest {
         first.setFormat(format);
         second.setFormat(format);
         var there = writer(follower);
-        there.lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
-        int mark = there.mark();
-        there.lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK);
-        there.rollbackTo(mark);
+        there.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK);
+        int mark = there.savepoints().mark();
+        there.keyLocks().lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK);
+        there.savepoints().rollbackTo(mark);
         var here = begin(leader);
-        assertThat(here.lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
-        assertThat(here.lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(here.keyLocks().lock(key(2), RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
+        assertThat(here.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
     }
 }

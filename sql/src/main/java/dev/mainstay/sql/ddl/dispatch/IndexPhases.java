@@ -122,7 +122,7 @@ final class IndexPhases {
     private static boolean lockOutWriters(DdlStatement ddl, Relation table) {
         var transaction = ddl.context.transaction();
         transaction.tables().releaseSessionLocks();
-        transaction.setLockTimeout(LOCK_MILLIS);
+        transaction.locks().setTimeoutMillis(LOCK_MILLIS);
         try {
             ddl.lock(table, TableLockMode.SHARE);
             return true;
@@ -172,7 +172,7 @@ final class IndexPhases {
                     if (!check.hasBegun()) {
                         show(ddl.context, "index validation: scanning table");
                     }
-                    ddl.backend()
+                    ddl.identity()
                             .runRestricted(
                                     table.owner(),
                                     () -> check.repairSome(ddl.rewriteContext(), table, index));
@@ -189,7 +189,7 @@ final class IndexPhases {
         await(TableLockMode.AWAIT_WRITERS, "waiting for writers before validation");
         run((ddl, table, copy) -> {
             show(ddl.context, "index validation: scanning table");
-            ddl.backend()
+            ddl.identity()
                     .runRestricted(
                             table.owner(),
                             () -> ddl.rewrite().checkExclusion(ddl.rewriteContext(), table, copy));

@@ -299,10 +299,10 @@ final class RenameDdl {
         if (role == null) {
             throw DdlErrors.noRole(old);
         }
-        if (role.oid() == ddl.backend().sessionRole() || role.oid() == ddl.owner()) {
+        if (role.oid() == ddl.identity().sessionRole() || role.oid() == ddl.owner()) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,
-                    (role.oid() == ddl.backend().sessionRole() ? "session" : "current")
+                    (role.oid() == ddl.identity().sessionRole() ? "session" : "current")
                             + " user cannot be renamed");
         }
         RoleDdl.checkNotReserved(old);

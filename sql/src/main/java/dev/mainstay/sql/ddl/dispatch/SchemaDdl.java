@@ -68,7 +68,7 @@ final class SchemaDdl {
         elements.sort(Comparator.comparingInt(SchemaDdl::order));
         for (var element : elements) {
             checkSchema(element, name);
-            ddl.backend().runAs(owner, () -> new DdlDispatcher(ddl).run(element));
+            ddl.identity().runAs(owner, () -> new DdlDispatcher(ddl).run(element));
         }
     }
 

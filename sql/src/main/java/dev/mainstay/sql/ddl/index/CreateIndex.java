@@ -316,7 +316,7 @@ public final class CreateIndex {
         }
         requireImmutable(text, what);
         // The expression may call functions of the table's owner.
-        ddl.backend().runRestricted(owner, () -> checkConstants(text.expression()));
+        ddl.identity().runRestricted(owner, () -> checkConstants(text.expression()));
     }
 
     public static void requireImmutable(StoredSqlWriter.Stored text, String what) {

@@ -212,7 +212,7 @@ public final class RoleDdl {
         if (role.oid() == ddl.owner()) {
             throw new SqlException(SqlState.OBJECT_IN_USE, "current user cannot be dropped");
         }
-        if (role.oid() == ddl.backend().sessionRole()) {
+        if (role.oid() == ddl.identity().sessionRole()) {
             throw new SqlException(SqlState.OBJECT_IN_USE, "session user cannot be dropped");
         }
         new RolePermissions(ddl).checkDrop(role);

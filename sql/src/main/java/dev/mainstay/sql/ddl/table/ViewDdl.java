@@ -320,7 +320,7 @@ public final class ViewDdl {
         if (!statement.skipData()) {
             var query = new Analyzer(ddl.analyzer()).readView(view);
             ddl.permissions().check(query, view.owner());
-            ddl.backend()
+            ddl.identity()
                     .runRestricted(
                             view.owner(),
                             () -> ddl.rewrite().fill(ddl.rewriteContext(), fresh, query));
@@ -353,7 +353,7 @@ public final class ViewDdl {
         }
         var query = new Analyzer(ddl.analyzer()).readView(view);
         ddl.permissions().check(query, view.owner());
-        ddl.backend()
+        ddl.identity()
                 .runRestricted(
                         view.owner(),
                         () -> ddl.rewrite().refresh(ddl.rewriteContext(), view, query));

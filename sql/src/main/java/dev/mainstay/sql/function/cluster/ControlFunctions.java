@@ -53,7 +53,7 @@ public final class ControlFunctions {
 
     /// Implements `pg_ls_waldir`, which only superusers and members of `pg_monitor` may call.
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
-        if (!call.env().session().backend().isMemberOf(MONITOR)) {
+        if (!call.env().session().identity().isMemberOf(MONITOR)) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function pg_ls_waldir");
         }

@@ -38,7 +38,7 @@ public final class MemberFunctions {
     }
 
     private static void checkMayChange(CallSite call, String function) {
-        if (!call.env().session().backend().isSuperuser()) {
+        if (!call.env().session().identity().isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
         }

@@ -158,7 +158,7 @@ public final class RecoveryFunctions {
     }
 
     private static void checkMaySwitch(CallSite call, String function) {
-        if (!call.env().session().backend().isSuperuser()) {
+        if (!call.env().session().identity().isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
         }

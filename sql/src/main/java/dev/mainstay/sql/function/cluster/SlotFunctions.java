@@ -53,9 +53,9 @@ public final class SlotFunctions {
     /// Returns the replication slots, after checking that the current role is a superuser or has
     /// REPLICATION.
     private static ReplicationSlots slots(CallSite call) {
-        var backend = call.env().session().backend();
-        var role = call.env().catalog().role(backend.currentRole());
-        if (!backend.isSuperuser() && (role == null || !role.replicates())) {
+        var identity = call.env().session().identity();
+        var role = call.env().catalog().role(identity.currentRole());
+        if (!identity.isSuperuser() && (role == null || !role.replicates())) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "must be superuser or replication role to use replication slots");

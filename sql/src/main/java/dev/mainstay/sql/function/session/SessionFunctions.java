@@ -34,8 +34,8 @@ public final class SessionFunctions {
                                         .currentRow(
                                                 String.valueOf(cursor),
                                                 ((Long) Objects.requireNonNull(table)).intValue()))
-                .zero("current_user", call -> backend(call).currentUser())
-                .zero("session_user", call -> backend(call).sessionUser())
+                .zero("current_user", call -> call.env().session().identity().currentUser())
+                .zero("session_user", call -> call.env().session().identity().sessionUser())
                 .zero("current_database", call -> backend(call).database())
                 .zero("current_query", call -> backend(call).queryText())
                 .zero("pg_backend_pid", call -> backend(call).processId())
@@ -143,7 +143,7 @@ public final class SessionFunctions {
     }
 
     private static Object forgetStatements(CallSite call) {
-        if (!backend(call).isSuperuser()) {
+        if (!call.env().session().identity().isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied for function pg_stat_statements_reset");

@@ -51,7 +51,7 @@ final class CopyCommand {
         var charset = ClientEncodings.charset(context.settings.get("client_encoding"));
         var options = CopyOptions.of(statement.options(), statement.isFrom(), charset);
         context.beginStatement(true);
-        context.block.markUsed();
+        context.modes.markUsed();
         var name = statement.relation();
         if (name == null) {
             try (var progress = new CopyProgress(context.progress, false, 0)) {
@@ -76,12 +76,13 @@ final class CopyCommand {
     private Relation target(CopyStmt statement, RangeVar name) {
         while (true) {
             var table = context.engine().relation(name, context.work());
-            context.block.checkNotStandby("COPY");
-            context.block.checkWritable("COPY FROM");
+            context.modes.checkNotStandby("COPY");
+            context.modes.checkWritable("COPY FROM");
             context.asOf.checkPresent("COPY FROM");
             checkTarget(table);
             var numbers = columns(statement, table).stream().map(Column::number).toList();
-            AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
+            AccessControl.checkInsert(
+                    context.view(), context.identity.currentRole(), table, numbers);
             TablePolicies.checkCopyFrom(context.env, table);
             if (context.transaction().tables().lockForWriting(table.oid())) {
                 long epoch = context.view().epoch();
@@ -306,7 +307,7 @@ final class CopyCommand {
                     SqlState.FEATURE_NOT_SUPPORTED, "COPY query must have a RETURNING clause");
         }
         if (!prepared.isReadOnly()) {
-            context.block.checkWritable(CommandTag.of(query));
+            context.modes.checkWritable(CommandTag.of(query));
         }
         var columns = new ArrayList<CopyColumn>();
         for (var column : prepared.columns()) {

@@ -42,7 +42,7 @@ final class CursorCommands {
             throw TransactionCommands.notInBlock("DECLARE CURSOR");
         }
         if (statement.isHold()) {
-            context.state.checkNotRestricted("create a cursor WITH HOLD");
+            context.identity.checkNotRestricted("create a cursor WITH HOLD");
         }
         check(statement);
         var query = query(statement, compiled);

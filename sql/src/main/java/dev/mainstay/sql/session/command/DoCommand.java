@@ -35,7 +35,7 @@ final class DoCommand {
         boolean isOneOfMany = context.isInImplicitBlock;
         context.isInImplicitBlock = true;
         context.beginStatement(true);
-        context.block.markUsed();
+        context.modes.markUsed();
         var text = String.valueOf(body);
         try {
             context.runNested(false, () -> functions.run(text));

@@ -110,7 +110,7 @@ final class EmptyTableLoad {
                 && (isSubscription || table.indexes().stream().noneMatch(table::isDeferrable))
                 && (isReplica || !hasForeignKeys())
                 && !context.transaction().deferred().isPendingFor(table.oid())
-                && !context.state.hasCursorOn(table.oid());
+                && !context.backend.hasCursorOn(table.oid());
     }
 
     private boolean hasForeignKeys() {

@@ -32,7 +32,7 @@ final class ExplainCommand {
                     statement.query() instanceof SessionStmt.ExecuteStmt
                             ? compiled.source().statement()
                             : statement.query();
-            context.block.checkWritable(CommandTag.of(query));
+            context.modes.checkWritable(CommandTag.of(query));
             context.cancellation.noteWriting();
         }
         var rows = new ArrayList<@Nullable Object[]>();

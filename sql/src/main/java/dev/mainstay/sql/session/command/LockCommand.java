@@ -30,7 +30,7 @@ final class LockCommand {
             throw TransactionCommands.notInBlock("LOCK TABLE");
         }
         if (statement.mode() > TableLockMode.ROW_EXCLUSIVE) {
-            context.block.checkNotStandby("LOCK TABLE");
+            context.modes.checkNotStandby("LOCK TABLE");
         }
         if (statement.mode() != TableLockMode.ACCESS_SHARE) {
             context.asOf.checkPresent("LOCK TABLE");
@@ -59,7 +59,7 @@ final class LockCommand {
                                 "This operation is not supported for %s."
                                         .formatted(kinds(relation)));
             }
-            lock(relation, context.state.currentRole(), statement);
+            lock(relation, context.identity.currentRole(), statement);
             var now = context.engine().relation(name, context.work());
             if (now.oid() == relation.oid()) {
                 return now;
@@ -86,7 +86,7 @@ final class LockCommand {
         if (view.kind() != RelationKind.VIEW || !seen.add(view.oid())) {
             return;
         }
-        int role = view.isOn("security_invoker") ? context.state.currentRole() : view.owner();
+        int role = view.isOn("security_invoker") ? context.identity.currentRole() : view.owner();
         for (var reference : view.references()) {
             var relation =
                     reference.dependent() == 0
@@ -120,7 +120,7 @@ final class LockCommand {
 
     private void take(Relation relation, LockStmt statement) {
         int mode = statement.mode();
-        if (context.block.isStandby() || context.asOf.isPast()) {
+        if (context.role.isStandby() || context.asOf.isPast()) {
             // A session on a standby takes no table locks, and the past needs none.
             return;
         }

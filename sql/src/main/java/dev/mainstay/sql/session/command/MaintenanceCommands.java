@@ -128,7 +128,7 @@ final class MaintenanceCommands {
 
     /// CHECKPOINT only checks the privilege, since every commit is already durable.
     RunningStatement checkpoint() {
-        if (!context.state.isMemberOf(CHECKPOINT)) {
+        if (!context.identity.isMemberOf(CHECKPOINT)) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
@@ -138,7 +138,7 @@ final class MaintenanceCommands {
 
     /// LOAD loads nothing: there are no libraries, and PL/pgSQL is built in.
     RunningStatement load(String library) {
-        if (!context.state.isSuperuser()) {
+        if (!context.identity.isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "access to library \"" + library + "\" is not allowed");

@@ -76,7 +76,7 @@ final class RoutineSessionState implements CallEnvironment {
             // A cursor or set_config() lets the statement and the setting differ.
             if (context.asOf.isSet() || context.view().pastRevision() != 0) {
                 AccessControl.checkExecuteInPast(
-                        context.view(), context.state.currentRole(), routine);
+                        context.view(), context.identity.currentRole(), routine);
             }
             return asOwner(routine, code);
         }
@@ -93,17 +93,17 @@ final class RoutineSessionState implements CallEnvironment {
             int user = role == 0 && query != null ? query.checkedRole() : role;
             AccessControl.checkExecute(
                     catalog,
-                    user == 0 ? context.state.currentRole() : user,
+                    user == 0 ? context.identity.currentRole() : user,
                     planned == null ? routine : planned);
         }
     }
 
     private <T extends @Nullable Object> T asOwner(Routine routine, Inner<T> code) {
-        int before = context.state.overrideRole(routine.owner());
+        int before = context.identity.overrideRole(routine.owner());
         try {
             return withSettings(routine, code);
         } finally {
-            context.state.overrideRole(before);
+            context.identity.overrideRole(before);
         }
     }
 
@@ -126,7 +126,7 @@ final class RoutineSessionState implements CallEnvironment {
 
     private void restore(String name, @Nullable String value) {
         if (name.equals("role")) {
-            context.state.restoreRole(value, true);
+            context.identity.restoreRole(value, true);
         } else {
             context.settings.set(name, value, true);
         }

@@ -23,7 +23,7 @@ final class SessionPhases implements Phases, AutoCloseable {
         context.endInside(true);
         for (int attempt = 1; ; attempt++) {
             try {
-                context.block.setIsolation("read committed");
+                context.modes.setIsolation("read committed");
                 context.beginStatement(true);
                 context.cancellation.check();
                 work.run();

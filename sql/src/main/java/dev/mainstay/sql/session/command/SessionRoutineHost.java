@@ -210,10 +210,10 @@ final class SessionRoutineHost implements RoutineHost {
         }
         List.copyOf(context.loops).forEach(SuspendedQuery::readAll);
         context.portals.holdPinned();
-        var modes = context.block.modes();
+        var modes = context.modes.current();
         context.endInside(isCommit);
         if (isChained) {
-            context.block.chain(modes, false);
+            context.modes.restore(modes);
         }
         context.beginStatement(true);
     }

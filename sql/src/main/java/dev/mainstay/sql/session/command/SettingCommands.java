@@ -31,7 +31,7 @@ final class SettingCommands {
     RunningStatement show(VariableShowStmt show) {
         var rows = new ArrayList<@Nullable Object[]>();
         if (show.name().equals("all")) {
-            for (var setting : context.state.settings()) {
+            for (var setting : context.backend.settings()) {
                 rows.add(
                         new @Nullable Object[] {
                             setting.name(),
@@ -47,7 +47,7 @@ final class SettingCommands {
                 // Another session may have changed the setting with ALTER SYSTEM.
                 context.node.currentCatalog();
             }
-            var value = context.state.show(show.name());
+            var value = context.settingHooks.show(show.name());
             if (value == null) {
                 throw new SqlException(
                         SqlState.UNDEFINED_OBJECT,
@@ -105,7 +105,7 @@ final class SettingCommands {
                     "SET TRANSACTION can only be used in transaction blocks");
         }
         if (name.equals("TRANSACTION SNAPSHOT")) {
-            context.block.importSnapshot(texts(name, statement.args()).getFirst());
+            context.modes.importSnapshot(texts(name, statement.args()).getFirst());
             return;
         }
         for (var option : statement.options()) {

@@ -157,9 +157,9 @@ public final class StatementDispatcher implements Dispatcher {
     private RunningStatement query(
             CompiledStatement compiled, PreparableStmt statement, @Nullable Object[] arguments) {
         var plan = planOf(compiled);
-        context.block.markUsed();
+        context.modes.markUsed();
         if (!plan.isReadOnly()) {
-            context.block.checkWritable(CommandTag.of(statement));
+            context.modes.checkWritable(CommandTag.of(statement));
         }
         var rows = OpenQuery.start(context, compiled, arguments);
         if (plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven()) {
@@ -213,10 +213,10 @@ public final class StatementDispatcher implements Dispatcher {
                         || statement instanceof SessionStmt.LoadStmt
                         || statement instanceof SessionStmt.PrepareStmt;
         if (takesSnapshot && context.block.isOpen()) {
-            if (context.block.isSnapshotKept() && !context.block.isSnapshotFixed()) {
+            if (context.modes.isSnapshotKept() && !context.modes.isSnapshotFixed()) {
                 context.beginStatement(true);
             }
-            context.block.markUsed();
+            context.modes.markUsed();
         }
     }
 
@@ -244,7 +244,7 @@ public final class StatementDispatcher implements Dispatcher {
                 yield RunningStatement.done("UNLISTEN");
             }
             case SessionStmt.NotifyStmt notify -> {
-                context.block.checkNotStandby("NOTIFY");
+                context.modes.checkNotStandby("NOTIFY");
                 var payload = notify.payload();
                 context.listening.send(notify.conditionname(), payload == null ? "" : payload);
                 yield RunningStatement.done("NOTIFY");
@@ -303,12 +303,12 @@ public final class StatementDispatcher implements Dispatcher {
             context.checkAlone(tag);
         }
         context.asOf.checkPresent(tag);
-        if (!context.block.isStandby()
+        if (!context.role.isStandby()
                 || !TemporarySchema.changesOnlyTemporary(context, statement)) {
             checkMayDefine(statement, tag);
         }
         context.beginStatement(true);
-        context.block.markUsed();
+        context.modes.markUsed();
         long rows = -1;
         var outer = context.progress.task();
         try {
@@ -339,9 +339,9 @@ public final class StatementDispatcher implements Dispatcher {
 
     private void checkMayDefine(Statement statement, String tag) {
         if (statement instanceof SessionStmt) {
-            context.block.checkNotStandby(tag);
+            context.modes.checkNotStandby(tag);
         } else {
-            context.block.checkWritable(tag);
+            context.modes.checkWritable(tag);
         }
     }
 

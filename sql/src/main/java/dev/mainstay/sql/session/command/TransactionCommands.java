@@ -23,7 +23,7 @@ final class TransactionCommands {
     RunningStatement run(TransactionStmt statement) {
         switch (statement.kind()) {
             case PREPARE, COMMIT_PREPARED, ROLLBACK_PREPARED ->
-                    context.block.checkNotStandby(CommandTag.of(statement));
+                    context.modes.checkNotStandby(CommandTag.of(statement));
             default -> {}
         }
         var name = statement.savepointName();
@@ -84,7 +84,7 @@ final class TransactionCommands {
             }
             context.warn(SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
         }
-        var modes = context.block.modes();
+        var modes = context.modes.current();
         if (isCommit) {
             context.commit();
         } else {
@@ -92,7 +92,8 @@ final class TransactionCommands {
         }
         if (statement.chain()) {
             context.block.start(context.env.statementMicros());
-            context.block.chain(modes, true);
+            context.modes.restore(modes);
+            context.block.open();
         }
     }
 

@@ -45,7 +45,7 @@ final class WaitCommand {
         long target =
                 (Long) Types.get(Oids.PG_LSN).codec().parse(statement.lsn(), -1, Formats.DEFAULT);
         var options = options(statement.options());
-        boolean isFixed = !context.block.modes().isolation().equals("read committed");
+        boolean isFixed = !context.modes.current().isolation().equals("read committed");
         if (isFixed && context.block.begun() != null) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -112,7 +112,7 @@ final class WaitCommand {
 
     private String await(long target, Options options) {
         boolean isForPrimary = options.mode.equals(PRIMARY);
-        if (isForPrimary && context.state.isStandby()) {
+        if (isForPrimary && context.role.isStandby()) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is in progress")
                     .withHint(
@@ -122,7 +122,7 @@ final class WaitCommand {
         var deadline = Deadline.in(Duration.ofMillis(options.timeoutMillis));
         while (true) {
             boolean isForStandby = !options.mode.isEmpty() && !isForPrimary;
-            if (isForStandby && !context.state.isInRecovery()) {
+            if (isForStandby && !context.role.isInRecovery()) {
                 return notInRecovery(options);
             }
             long now = reached(options);
@@ -139,7 +139,7 @@ final class WaitCommand {
 
     private long reached(Options options) {
         boolean isForQueries = options.mode.isEmpty() || options.mode.equals("standby_replay");
-        var held = isForQueries && context.state.isStandby() ? context.state.heldAt() : null;
+        var held = isForQueries && context.role.isStandby() ? context.backend.heldAt() : null;
         return held == null ? context.node.transactions().store().lsn() : held.lsn();
     }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session.monitor;
 
-import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.SlotLock;
@@ -55,7 +54,7 @@ final class LockView {
         locks.removeIf(SlotLock::matches);
         var active = new TreeSet<Integer>();
         sessions.open().stream()
-                .filter(Session::hasTransaction)
+                .filter(session -> session.context().block.begun() != null)
                 .forEach(session -> active.add(session.processId()));
         locks.stream().filter(lock -> !lock.isAdvisory()).forEach(l -> active.add(l.session()));
         for (int process : active) {

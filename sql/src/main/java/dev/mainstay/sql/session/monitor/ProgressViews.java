@@ -24,18 +24,18 @@ final class ProgressViews {
     List<Map<String, @Nullable Object>> rows(boolean isOfCopy) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : context.node.open()) {
-            var task = session.progress().task();
+            var task = session.context().progress.task();
             if (task == null || task.name().startsWith("COPY") != isOfCopy) {
                 continue;
             }
             var row = new HashMap<String, @Nullable Object>();
             row.put("pid", session.processId());
             row.put("datid", Integer.toUnsignedLong(session.databaseOid()));
-            row.put("datname", session.activity().database());
-            if (maySee(session.activity().role())) {
+            row.put("datname", session.activity.now().database());
+            if (maySee(session.activity.now().role())) {
                 row.put("relid", Integer.toUnsignedLong(task.table()));
                 row.put("command", task.name());
-                row.putAll(isOfCopy ? ofCopy(session.progress()) : ofIndex(session, task));
+                row.putAll(isOfCopy ? ofCopy(session.context().progress) : ofIndex(session, task));
             }
             rows.add(row);
         }
@@ -46,13 +46,13 @@ final class ProgressViews {
     static List<Map<String, @Nullable Object>> tasks(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
-            var progress = session.progress();
+            var progress = session.context().progress;
             var task = progress.task();
             if (task == null) {
                 continue;
             }
             var row = new HashMap<String, @Nullable Object>();
-            var activity = session.activity();
+            var activity = session.activity.now();
             row.put("pid", session.processId());
             row.put("role", activity.role());
             row.put("datname", activity.database());
@@ -84,8 +84,8 @@ final class ProgressViews {
     }
 
     private boolean maySee(int role) {
-        return context.state.isMemberOf(SessionViews.READ_ALL_STATS)
-                || context.state.isMemberOf(role);
+        return context.identity.isMemberOf(SessionViews.READ_ALL_STATS)
+                || context.identity.isMemberOf(role);
     }
 
     private static Map<String, Object> ofCopy(Progress progress) {
@@ -105,9 +105,10 @@ final class ProgressViews {
     }
 
     private Map<String, Object> ofIndex(Session session, Progress.Task task) {
-        long done = session.progress().count(Progress.Counter.TUPLES_DONE);
+        long done = session.context().progress.count(Progress.Counter.TUPLES_DONE);
         // The total is an estimate.
-        long total = Math.max(done, session.progress().count(Progress.Counter.TUPLES_TOTAL));
+        long total =
+                Math.max(done, session.context().progress.count(Progress.Counter.TUPLES_TOTAL));
         var lockers = context.node.blockers(session.processId());
         var row = new HashMap<String, Object>();
         row.put("index_relid", Integer.toUnsignedLong(task.index()));

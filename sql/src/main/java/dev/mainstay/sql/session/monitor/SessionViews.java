@@ -63,7 +63,7 @@ public final class SessionViews implements ServerRows {
             case "ha.jobs" ->
                     JobView.visible(
                             fromAllMembers(new MemberRequest.JobStates()),
-                            context.state.isSuperuser());
+                            context.identity.isSuperuser());
             case "ha.progress" ->
                     new ProgressViews(context)
                             .visible(fromAllMembers(SessionReport.RUNNING_COMMANDS));
@@ -115,7 +115,7 @@ public final class SessionViews implements ServerRows {
 
     private List<Map<String, @Nullable Object>> loadHistory() {
         var rows = fromAllMembers(SessionReport.LOAD_HISTORY);
-        if (!context.state.isMemberOf(READ_ALL_STATS)) {
+        if (!context.identity.isMemberOf(READ_ALL_STATS)) {
             rows.forEach(row -> row.remove("disk_free_bytes"));
         }
         return rows;
@@ -201,7 +201,7 @@ public final class SessionViews implements ServerRows {
     private static List<Map<String, @Nullable Object>> activities(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
-            var row = row(session.activity());
+            var row = row(session.activity.now());
             var client = session.context().client.isConsole() ? "console" : "client backend";
             var type = session.replication() == null ? client : "walsender";
             row.put(
@@ -220,7 +220,7 @@ public final class SessionViews implements ServerRows {
         for (var session : context.node.open()) {
             var replication = session.replication();
             if (replication != null) {
-                var row = row(session.activity());
+                var row = row(session.activity.now());
                 row.putAll(replication.status());
                 rows.add(row);
             }
@@ -254,7 +254,7 @@ public final class SessionViews implements ServerRows {
     /// Fills in role names and addresses, and hides what the current user may not see.
     private List<Map<String, @Nullable Object>> completed(
             List<Map<String, @Nullable Object>> rows) {
-        var self = context.view().role(context.state.currentRole());
+        var self = context.view().role(context.identity.currentRole());
         var privileges = self == null ? null : new RolePrivileges(context.view(), self);
         boolean seesAll = privileges != null && privileges.hasPrivilegesOf(READ_ALL_STATS);
         for (var row : rows) {
@@ -276,7 +276,7 @@ public final class SessionViews implements ServerRows {
 
     /// Hides the query texts of users whose sessions the current user may not see.
     private List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
-        var self = context.view().role(context.state.currentRole());
+        var self = context.view().role(context.identity.currentRole());
         var privileges = self == null ? null : new RolePrivileges(context.view(), self);
         for (var row : rows) {
             if (!row.containsKey("query")) {

@@ -101,7 +101,7 @@ public final class SubscriptionSession implements AutoCloseable {
         run(() -> {
             open();
             var key = subscription.key().bytes();
-            context.transaction().lock(key, RowLockMode.KEY_SHARE, LockWait.BLOCK);
+            context.transaction().keyLocks().lock(key, RowLockMode.KEY_SHARE, LockWait.BLOCK);
             position = store().lockOrigin().remoteLsn();
             context.beginStatement(true);
             var descriptor = context.transaction().getCommitted(key);
@@ -276,7 +276,7 @@ public final class SubscriptionSession implements AutoCloseable {
                     SqlState.T_R_SERIALIZATION_FAILURE,
                     "could not serialize access because another node leads now");
         }
-        session.beginWork();
+        session.activity.run("");
         context.block.start(context.env.statementMicros());
         context.block.open();
         context.beginStatement(false);

@@ -72,23 +72,25 @@ final class AmcheckFunctions {
                             "cannot check index \"" + index.name() + "\"")
                     .withDetail("Index is not valid.");
         }
-        var backend = env.session().backend();
         var transaction = env.session().current().transaction();
-        int mark = transaction.mark();
-        if (locksWriters && !backend.isStandby()) {
+        int mark = transaction.savepoints().mark();
+        if (locksWriters && !env.session().backend().isStandby()) {
             transaction.tables().lock(table.oid(), TableLockMode.SHARE, LockWait.BLOCK);
         }
         // Index expressions may call functions of the table's owner.
-        backend.runRestricted(
-                table.owner(), () -> env.engine().indexChecks().check(table, index, isComplete));
+        env.session()
+                .identity()
+                .runRestricted(
+                        table.owner(),
+                        () -> env.engine().indexChecks().check(table, index, isComplete));
         // As in PostgreSQL, a query that checks many indexes keeps none of their locks.
-        transaction.rollbackTo(mark);
-        transaction.release(mark);
+        transaction.savepoints().rollbackTo(mark);
+        transaction.savepoints().release(mark);
     }
 
     private static void checkPrivilege(CallSite call, String name, int arguments) {
         var catalog = call.env().catalog();
-        var role = catalog.role(call.env().session().backend().currentRole());
+        var role = catalog.role(call.env().session().identity().currentRole());
         int oid =
                 BuiltInProcedures.named(name).stream()
                         .filter(function -> function.argumentTypes().size() == arguments)

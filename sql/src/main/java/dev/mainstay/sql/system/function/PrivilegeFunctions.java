@@ -100,7 +100,7 @@ final class PrivilegeFunctions {
                         ? user
                         : (Object)
                                 Integer.toUnsignedLong(
-                                        call.env().session().backend().currentRole());
+                                        call.env().session().identity().currentRole());
         var role = name instanceof Long ? catalog.role(oid(name)) : catalog.role(name.toString());
         if (role != null) {
             return role;

@@ -70,7 +70,7 @@ final class SchemaFunctions {
         return table != null
                 && TablePolicies.isActive(
                         catalog,
-                        call.env().session().backend().currentRole(),
+                        call.env().session().identity().currentRole(),
                         PastCatalog.latest(catalog, table));
     }
 

@@ -44,7 +44,7 @@ final class SequenceQueries {
         }
         AccessControl.checkAny(
                 call.env().catalog(),
-                call.env().session().backend().currentRole(),
+                call.env().session().identity().currentRole(),
                 relation,
                 privileges);
         return relation;

@@ -93,10 +93,10 @@ final class SizeFunctions {
             return null;
         }
         var catalog = call.env().catalog();
-        var backend = call.env().session().backend();
-        var role = catalog.role(backend.currentRole());
+        var identity = call.env().session().identity();
+        var role = catalog.role(identity.currentRole());
         var target = RolePrivileges.database(database);
-        if (!backend.isMemberOf(READ_ALL_STATS)
+        if (!identity.isMemberOf(READ_ALL_STATS)
                 && (role == null
                         || !new RolePrivileges(catalog, role)
                                 .has(target, AclPrivilege.CONNECT, false))) {

@@ -270,7 +270,7 @@ final class StatisticsFunctions {
 
     /// Resets this node's counters of one relation or, with 0, of the current database.
     private static Object reset(CallSite call, String function, int relation) {
-        if (!call.env().session().backend().isSuperuser()) {
+        if (!call.env().session().identity().isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
         }

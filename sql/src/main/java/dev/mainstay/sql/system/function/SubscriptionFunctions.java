@@ -20,7 +20,7 @@ final class SubscriptionFunctions {
     /// so this is a write of the caller's transaction.
     private static Object resetErrors(CallSite call, @Nullable Object oid) {
         var env = call.env();
-        if (!env.session().backend().isSuperuser()) {
+        if (!env.session().identity().isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied for function pg_stat_reset_subscription_stats");

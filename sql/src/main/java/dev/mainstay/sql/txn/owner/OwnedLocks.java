@@ -6,6 +6,7 @@ import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.statemachine.command.TxnId;
@@ -80,8 +81,9 @@ public final class OwnedLocks {
         this.isOnNode = isOnNode;
     }
 
-    public void setTimeout(long nanos) {
-        timeoutNanos = nanos;
+    /// Sets `lock_timeout` for later waits; 0 for no limit.
+    public void setTimeoutMillis(long millis) {
+        timeoutNanos = LockTable.nanos(millis);
     }
 
     /// Clears an earlier cancellation, so that the new statement can wait for locks.

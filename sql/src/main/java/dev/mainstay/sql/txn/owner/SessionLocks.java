@@ -4,7 +4,6 @@ import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
-import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -133,7 +132,7 @@ public final class SessionLocks {
                     isHere || (isOnNode && inCluster.modes(request.key()) == 0)
                             ? onNode
                             : inCluster;
-            owner.setTimeout(LockTable.nanos(millis));
+            owner.setTimeoutMillis(millis);
             owner.beginStatement();
             check.run();
             if (owner.holds(request)) {

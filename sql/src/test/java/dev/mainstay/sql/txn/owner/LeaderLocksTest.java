@@ -76,7 +76,7 @@ class LeaderLocksTest {
 
     private static boolean isFree(TransactionManager transactions, byte[] row) {
         var transaction = begin(transactions);
-        boolean isFree = transaction.lock(row, RowLockMode.UPDATE, LockWait.NEVER);
+        boolean isFree = transaction.keyLocks().lock(row, RowLockMode.UPDATE, LockWait.NEVER);
         transactions.rollback(transaction);
         return isFree;
     }
@@ -93,15 +93,15 @@ class LeaderLocksTest {
     @Test
     void writersOfAllNodes_waitForEachOther() {
         var there = begin(follower);
-        there.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        there.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         there.put(ROW, new byte[] {1});
         var here = begin(leader);
 
-        assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(here.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
         assertThat(here.tables().lock(7, SHARE, LockWait.NEVER)).isTrue();
         assertThat(begin(follower).tables().lock(7, 3, LockWait.NEVER)).isFalse();
         follower.commit(there);
-        assertThat(here.lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+        assertThat(here.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
         assertThat(here.getNewest(ROW)).isNotNull();
     }
 
@@ -129,12 +129,14 @@ class LeaderLocksTest {
         var writer = writer(leader);
         changeLeader();
         writer.beginStatement(true);
-        writer.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        writer.keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         writer.put(OTHER_ROW, new byte[] {1});
 
-        assertThat(begin(follower).lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+        assertThat(begin(follower).keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER))
+                .isFalse();
         leader.commit(writer);
-        assertThat(begin(follower).lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER)).isTrue();
+        assertThat(begin(follower).keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.NEVER))
+                .isTrue();
     }
 
     @Test
@@ -144,7 +146,7 @@ class LeaderLocksTest {
         var locker = leader.begin(Isolation.READ_COMMITTED, false, 0, session);
         locker.beginStatement(true);
         locker.tables().lock(7, SHARE, LockWait.BLOCK);
-        locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        locker.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         locker.put(OTHER_ROW, new byte[] {1});
         changeLeader();
 
@@ -158,7 +160,7 @@ class LeaderLocksTest {
     @Test
     void afterAFailover_locksAreReclaimed_ifNobodyElseHasHadThem() {
         var locker = writer(leader);
-        locker.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        locker.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         failOver();
         assertThat(isFree(follower, OTHER_ROW)).isTrue();
         leader.commit(locker);
@@ -168,9 +170,9 @@ class LeaderLocksTest {
     @Test
     void aCommitFails_ifSomebodyElseHasHadOneOfItsLocks_thoughNothingChanged() {
         var locker = writer(leader);
-        locker.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        locker.keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         var idle = begin(leader);
-        idle.lock(ROW, RowLockMode.SHARE, LockWait.BLOCK);
+        idle.keyLocks().lock(ROW, RowLockMode.SHARE, LockWait.BLOCK);
         failOver();
         assertThat(isFree(follower, OTHER_ROW)).isTrue();
         assertThat(isFree(follower, ROW)).isTrue();
@@ -260,7 +262,7 @@ class LeaderLocksTest {
     @Test
     void beforeAnotherNodeLeads_whoHasLocksMayEnd_andOthersWait() throws Exception {
         var holder = begin(leader);
-        holder.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        holder.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var quiet =
                     threads.submit(() -> leader.locks().prepareSwitchover(Duration.ofMinutes(1)));
@@ -271,8 +273,11 @@ class LeaderLocksTest {
                 owner.release();
             }
             var late = begin(leader);
-            var waiting = threads.submit(() -> late.lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK));
-            assertThat(holder.lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK)).isTrue();
+            var waiting =
+                    threads.submit(
+                            () -> late.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK));
+            assertThat(holder.keyLocks().lock(OTHER_ROW, RowLockMode.UPDATE, LockWait.BLOCK))
+                    .isTrue();
             leader.rollback(holder);
             var end = quiet.get();
             assertThat(waiting.isDone()).isFalse();
@@ -281,7 +286,8 @@ class LeaderLocksTest {
             end.run();
 
             assertThat(waiting.get()).isTrue();
-            assertThat(begin(follower).lock(ROW, RowLockMode.UPDATE, LockWait.NEVER)).isFalse();
+            assertThat(begin(follower).keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.NEVER))
+                    .isFalse();
         }
     }
 

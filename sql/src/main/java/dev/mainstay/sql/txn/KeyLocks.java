@@ -1,21 +1,24 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Pipelines row lock requests to a remote leader, so that a statement waits for a few round trips
-/// instead of one per row. Not thread-safe.
+/// Takes the locks of a transaction on rows and other keys. Requests to a remote leader can be
+/// pipelined, so that a statement waits for a few round trips instead of one per row. Not
+/// thread-safe.
 ///
 /// Pipelining can change which of two errors a statement gets. So a fixed snapshot and foreign key
 /// checks use it only once the transaction has proved to be large.
-final class PendingLocks {
+public final class KeyLocks {
 
     /// The most requests in flight before their replies are awaited.
     private static final int MAX = Thresholds.of(1_000, 3);
@@ -26,44 +29,92 @@ final class PendingLocks {
     private final Transaction transaction;
     private final ReplicatedStore store;
 
-    /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
-    private final Predicate<byte[]> isOwn;
-
     /// For each request in flight, the check that runs once all are granted.
     private List<Runnable> checks = new ArrayList<>(0);
 
     private int roundTrips;
 
-    PendingLocks(Transaction transaction, ReplicatedStore store, Predicate<byte[]> isOwn) {
+    KeyLocks(Transaction transaction, ReplicatedStore store) {
         this.transaction = transaction;
         this.store = store;
-        this.isOwn = isOwn;
     }
 
-    /// See [Transaction#lockPipelined].
-    boolean add(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
+    /// Locks a key until the transaction ends. Returns false only with [LockWait#NEVER]. Under
+    /// REPEATABLE READ and SERIALIZABLE, fails with 40001 if the key has changed since the
+    /// snapshot.
+    public boolean lock(byte[] key, RowLockMode strength, LockWait wait) {
+        if (transaction.privateRanges.contains(key)) {
+            return true;
+        }
+        var request = new LockRequest(Key.wrap(key), strength.mode());
+        if (transaction.locks.holds(request)) {
+            return true;
+        }
+        transaction.checkCancelled();
+        // As in PostgreSQL, a row that has changed already is not waited for.
+        checkUnchanged(key, strength);
+        boolean isTaken = transaction.locks.take(request, wait);
+        if (isTaken) {
+            checkUnchanged(key, strength);
+        }
+        return isTaken;
+    }
+
+    /// Catalog keys are exempt, because DDL compares catalog objects itself.
+    void checkUnchanged(byte[] key, RowLockMode strength) {
+        if (transaction.isolation() != Isolation.READ_COMMITTED
+                && key[0] != Keyspace.CATALOG
+                && !transaction.hasWritten(key)) {
+            ReadSet.checkUnchanged(
+                    store.record(key),
+                    transaction.snapshots().current().view().record(key),
+                    strength);
+        }
+    }
+
+    /// Releases the lock of a key whose row is gone, so that others can insert the key. Does
+    /// nothing if this transaction has written the key.
+    public void release(byte[] key) {
+        if (!transaction.isOwn(key)) {
+            transaction.locks.reduce(Map.of(Key.wrap(key), 0));
+        }
+    }
+
+    /// Requests the lock of a key that this transaction has not written, without waiting for the
+    /// reply. Returns false and requests nothing if that would save no round trip.
+    ///
+    /// @param clash for a key that is being inserted: runs before [#awaitPipelined] returns if
+    ///   another transaction has stored the key
+    public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
         boolean isFixed = transaction.isolation() != Isolation.READ_COMMITTED;
         return store.term() == 0
                 && (!isFixed || isLarge())
                 && send(key, strength, clash == null ? () -> {} : () -> checkAbsent(key, clash));
     }
 
-    /// See [WriterLocks#lockThenCheck].
-    boolean addIfLarge(byte[] key, RowLockMode strength, Runnable check) {
+    /// Requests a row's lock without waiting for the reply. Returns false and requests nothing if
+    /// that would save few round trips.
+    ///
+    /// @param check runs with the lock, before [#awaitPipelined] returns
+    public boolean lockThenCheck(byte[] key, RowLockMode strength, Runnable check) {
         return store.term() == 0 && isLarge() && send(key, strength, check);
     }
 
-    /// See [WriterLocks#requestAllThenCheck].
-    boolean addAllIfLarge(List<LockRequest> requests, Runnable check) {
+    /// Requests locks without waiting for the replies. Returns false and requests nothing if that
+    /// would save few round trips.
+    ///
+    /// @param check runs before [#awaitPipelined] returns, and must call [WriterLocks#lockAll],
+    ///   since some requests may not have been sent
+    public boolean requestAllThenCheck(List<WriterLocks.Wanted> wanted, Runnable check) {
         if (store.term() != 0 || !isLarge()) {
             return false;
         }
-        for (var request : requests) {
-            var _ = transaction.locks.takePipelined(request);
+        for (var one : wanted) {
+            var _ = transaction.locks.takePipelined(one.request());
         }
         checks.add(check);
         if (checks.size() == MAX) {
-            settle();
+            awaitPipelined();
         }
         return true;
     }
@@ -85,7 +136,7 @@ final class PendingLocks {
 
     /// Sends a request. Returns false if the caller must take the lock synchronously instead.
     private boolean send(byte[] key, RowLockMode strength, Runnable check) {
-        if (isOwn.test(key)) {
+        if (transaction.isOwn(key)) {
             return false;
         }
         var whole = check;
@@ -105,13 +156,14 @@ final class PendingLocks {
         }
         checks.add(whole);
         if (checks.size() == MAX) {
-            settle();
+            awaitPipelined();
         }
         return true;
     }
 
-    /// Waits for all requested locks, and runs their checks.
-    void settle() {
+    /// Waits for all requested locks, and runs their checks. Must be called at the end of each
+    /// statement.
+    public void awaitPipelined() {
         if (!checks.isEmpty()) {
             var due = checks;
             checks = new ArrayList<>();

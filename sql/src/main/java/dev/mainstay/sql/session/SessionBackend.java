@@ -1,0 +1,154 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.service.Backend;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.setting.Setting;
+import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.statemachine.Feature;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Answers what SQL functions ask about their session, its transaction and its node.
+public final class SessionBackend implements Backend {
+
+    private static final long EPOCH_MICROS = 946_684_800_000_000L;
+
+    private final SessionContext context;
+
+    SessionBackend(SessionContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public int processId() {
+        return context.processId;
+    }
+
+    @Override
+    public String database() {
+        return context.login.database();
+    }
+
+    @Override
+    public boolean allowsSeveralDatabases() {
+        return context.node.transactions().store().allows(Feature.DATABASES);
+    }
+
+    @Override
+    public CatalogView catalogOf(int database) {
+        return context.node.currentCatalog(database);
+    }
+
+    @Override
+    public @Nullable String queryText() {
+        return context.queryText;
+    }
+
+    @Override
+    public @Nullable Address address(boolean isServer) {
+        var login = context.login;
+        var host = isServer ? login.serverAddress() : login.address();
+        return host == null
+                ? null
+                : new Address(host, isServer ? login.serverPort() : login.port());
+    }
+
+    @Override
+    public void checkOutsideBlock(String statement) {
+        context.checkAlone(statement);
+    }
+
+    @Override
+    public boolean isStandby() {
+        return context.role.isStandby();
+    }
+
+    @Override
+    public boolean isInRecovery() {
+        return context.role.isInRecovery();
+    }
+
+    @Override
+    public long transactionId() {
+        return context.transaction().id();
+    }
+
+    @Override
+    public boolean hasTransactionId() {
+        return context.transaction().hasId();
+    }
+
+    @Override
+    public Cluster.@Nullable Position heldAt() {
+        var at = context.node.transactions().store().replay().position();
+        return at == null
+                ? null
+                : new Cluster.Position(at.lsn(), at.term(), at.micros() - EPOCH_MICROS);
+    }
+
+    @Override
+    public boolean isReplayPaused() {
+        return context.node.transactions().store().replay().isPaused();
+    }
+
+    @Override
+    public void pauseReplay(boolean isPaused) {
+        var replay = context.node.transactions().store().replay();
+        if (isPaused) {
+            replay.pause();
+        } else {
+            replay.resume();
+        }
+    }
+
+    @Override
+    public long snapshotLsn() {
+        return context.transaction().snapshots().lsn();
+    }
+
+    @Override
+    public String exportSnapshot() {
+        return context.modes.exportSnapshot();
+    }
+
+    @Override
+    public @Nullable String transactionStatus(long id) {
+        var status = context.node.transactions().status(id);
+        return status == null ? null : status.label();
+    }
+
+    @Override
+    public Collection<Setting> settings() {
+        return SettingList.shown().stream()
+                .filter(setting -> context.identity.canReadSetting(setting.name()))
+                .toList();
+    }
+
+    @Override
+    public @Nullable String rawSetting(String name) {
+        return context.settings.value(name);
+    }
+
+    @Override
+    public List<Cursor> cursors() {
+        return context.portals.all();
+    }
+
+    @Override
+    public List<Prepared> preparedStatements() {
+        return context.statements.all();
+    }
+
+    @Override
+    public @Nullable String outcome(String key) {
+        var status = context.node.transactions().outcome(context.sessionLocks.scoped(key));
+        return status == null ? null : status.label();
+    }
+
+    @Override
+    public boolean hasCursorOn(int relation) {
+        return context.queries.stream().anyMatch(query -> query.reads(relation));
+    }
+}
