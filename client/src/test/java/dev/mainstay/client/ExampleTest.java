@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// The example of DESIGN.md, tried.
+/// Runs the example of DESIGN.md.
 class ExampleTest {
 
     @Test
@@ -33,7 +33,8 @@ class ExampleTest {
             try {
                 assert database.transaction(sale).succeeded();
             } catch (OutcomeUnknownException e) {
-                // Settled for good: what was not carried out by now never will be.
+                // The outcome is final: a transaction that has not been executed by now never will
+                // be.
                 assert database.outcome(e.id()).state() == Outcome.State.COMMITTED;
             }
             var batch = watch.next(Duration.ofSeconds(1)).orElseThrow();

@@ -30,10 +30,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Three nodes in this process over one state, that do with each call what a test tells them.
+/// Three nodes in this process that share one state. A test decides how each call is treated.
 ///
-/// The state knows just enough: puts, deletes, single keys and prefixes, that a value or a create
-/// revision is equal. All methods of the state are synchronized: nodes call from any thread.
+/// The state supports only puts, deletes, single keys, prefixes, and tests for an equal value or
+/// create revision. All methods of the state are synchronized, because nodes call from any thread.
 final class FakeCluster implements AutoCloseable {
 
     static final String A = "a:1";
@@ -61,14 +61,14 @@ final class FakeCluster implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(address));
     }
 
-    /// Returns a client that no pause of a busy machine makes give up a call or an attempt.
+    /// Returns a client whose timeouts outlast the pauses of a busy machine.
     Mainstay.Builder client() {
         return Mainstay.builder(A, B, C)
                 .timeout(Duration.ofSeconds(30))
                 .attemptTimeout(Duration.ofSeconds(10));
     }
 
-    /// Connects a client that soon leaves a node that hangs.
+    /// Connects a client that gives up on a hanging node quickly.
     Database connectImpatient() {
         return connect(client().preferred(A).attemptTimeout(Duration.ofMillis(200)));
     }
@@ -101,12 +101,12 @@ final class FakeCluster implements AutoCloseable {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    /// What an id was answered, if it was carried out.
+    /// Returns the response to the transaction with this id, or null if it was not executed.
     synchronized @Nullable CommitResponse outcome(TransactionId id) {
         return outcomes.get(text(id));
     }
 
-    /// Carries a transaction out once.
+    /// Executes a transaction, at most once for each id.
     CommitResponse commit(CommitRequest request) {
         CommitResponse answer;
         synchronized (this) {
@@ -117,7 +117,8 @@ final class FakeCluster implements AutoCloseable {
             answer = CommitResponse.newBuilder().setTxn(carryOut(request.getTxn())).build();
             outcomes.put(text(request.getId()), answer);
         }
-        // Outside: watchers hold their own lock when they ask for revisions.
+        // Outside the cluster's lock, because watchers hold their own lock when they ask for
+        // revisions.
         nodes.values().forEach(FakeNode::feed);
         return answer;
     }
@@ -222,9 +223,9 @@ final class FakeCluster implements AutoCloseable {
         nodes.values().forEach(FakeNode::stop);
     }
 
-    /// Answers come on the event loop, as from a network. If they came on the thread of the node,
-    /// which holds a lock, they would wait there for locks of the client, and the client, in a call
-    /// of its own, for the node's.
+    /// Delivers responses on the event loop, as a network does. Delivery on the node's thread could
+    /// deadlock: that thread holds the node's lock and needs the client's, while a call of the
+    /// client takes the two in the other order.
     private static final class InProcess implements Transport {
 
         private final String prefix;

@@ -43,15 +43,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One fake node: answers from the cluster's state, unless a test planned another fate.
+/// A fake node, which answers from the cluster's state unless a test has planned another [Fate].
 final class FakeNode {
 
     /// What happens to one call.
     enum Fate {
         SERVE,
-        /// Carried out, and the answer is lost.
+        /// The call is executed, and its response is lost.
         SERVE_AND_LOSE,
-        /// Lost on the way.
+        /// The request is lost before it is executed.
         LOSE,
         NO_LEADER,
         /// No answer, ever.
@@ -116,12 +116,12 @@ final class FakeNode {
         return reads.get(reads.size() - 1);
     }
 
-    /// The fates of the next commits, reads, grants and renewals, in their order.
+    /// Sets the fates of the next commits, reads, grants and renewals, in their order.
     void plan(Fate... next) {
         fates.addAll(List.of(next));
     }
 
-    /// The fate of all that is not planned.
+    /// Sets the fate of all calls for which none is planned.
     void always(Fate fate) {
         standing = fate;
     }
@@ -134,7 +134,7 @@ final class FakeNode {
         clusterId = otherCluster;
     }
 
-    /// Whether a request said which cluster it means.
+    /// Whether a request has named its cluster.
     boolean wasNamed() {
         return wasNamed;
     }
@@ -185,7 +185,7 @@ final class FakeNode {
         to.onError(status.asRuntimeException());
     }
 
-    /// As a node does.
+    /// Checks the cluster id of each call, as a real node does.
     private final class SameCluster implements ServerInterceptor {
 
         private static final Metadata.Key<String> CLUSTER =

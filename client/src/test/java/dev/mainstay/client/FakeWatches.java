@@ -54,7 +54,8 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
         streams.clear();
     }
 
-    /// As a node does whose state was replaced by one that begins at `revision`.
+    /// Ends all watches as a node does after it has installed a state whose history begins at
+    /// `revision`.
     synchronized void endAllAsCompacted(long revision) {
         var ended = List.copyOf(streams);
         streams.clear();

@@ -206,7 +206,8 @@ class LeasesTest {
         assertThat(database.lock("job", two, Duration.ofSeconds(30))).isPresent();
     }
 
-    /// Both have one key for one lease: what one of them takes back must not be the other's.
+    /// Two lockers with the same lease share one key, so the locker that gives up must not delete
+    /// it.
     @Test
     void lockWhoseAnswerWasLost_isNotTakenFromWhoSharesTheLease() throws InterruptedException {
         var shared = database.leases().grant(Duration.ofSeconds(10));
@@ -243,7 +244,8 @@ class LeasesTest {
         assertThat(database.lock("job", two, Duration.ofSeconds(30))).isPresent();
     }
 
-    /// Somebody compacts between the look at the queue and the watch.
+    /// The history is compacted after the waiter has read the lock's queue, and before it starts
+    /// its watch.
     @Test
     void aLock_isWaitedForAlsoIfHistoryGoes() throws InterruptedException {
         var one = database.leases().grant(Duration.ofSeconds(10));

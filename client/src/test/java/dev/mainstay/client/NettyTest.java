@@ -155,7 +155,7 @@ class NettyTest {
         }
     }
 
-    /// Gives the tokens `1`, `2` and so on, of which the newest counts.
+    /// Issues the tokens `1`, `2` and so on, and accepts only the newest.
     private static final class Door extends AuthGrpc.AuthImplBase implements ServerInterceptor {
 
         private final AtomicInteger signOns = new AtomicInteger();

@@ -72,7 +72,7 @@ class ReadsTest {
                 });
     }
 
-    /// Its address was given to another cluster's.
+    /// The node's address now belongs to a node of another cluster.
     @Test
     void nodeOfAnotherCluster_isGivenNothing() throws InterruptedException {
         var other = cluster.node(FakeCluster.A);
@@ -95,7 +95,7 @@ class ReadsTest {
         assertThat(other.commits).hasSize(commits);
     }
 
-    /// Nobody must take the new cluster for the old one, not even when it is all there is.
+    /// The client must not mistake a new cluster for the old one, even if no other nodes answer.
     @Test
     void clusterMadeAnew_isRefused() throws InterruptedException {
         Await.until(
@@ -113,7 +113,7 @@ class ReadsTest {
 
     private boolean isReadAtA() {
         try {
-            // The first one meets the nodes without a leader.
+            // The first read finds out which nodes have no leader.
             var unused8 = database.get("k");
             return database.get("k").node().equals(FakeCluster.A);
         } catch (InterruptedException e) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What needs no server; the server's `SqlFeedTest` has the rest.
+/// The cases that need no server. The server's `SqlFeedTest` has the others.
 class SqlFeedTest {
 
     private static DataSource failing(String state) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class SqlTransactionsTest {
 
-    /// What the next commits and questions about outcomes end with: "" is well, five letters are an
-    /// SQLSTATE, all else is the answer.
+    /// The results of the next commits and queries for outcomes: "" is success, five characters are
+    /// an SQLSTATE, and any other text is the query's result.
     private final ArrayDeque<String> commits = new ArrayDeque<>();
 
     private final ArrayDeque<String> outcomes = new ArrayDeque<>();

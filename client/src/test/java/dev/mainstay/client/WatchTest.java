@@ -112,7 +112,7 @@ class WatchTest {
         }
     }
 
-    /// It would wait for ever: its revisions are not there.
+    /// The watch would otherwise wait for ever, because the new cluster lacks its revisions.
     @Test
     void watchOfAClusterThatWasMadeAnew_isOver() throws InterruptedException {
         try (var watch = database.watch(KeyRange.prefix("k"))) {
@@ -239,7 +239,7 @@ class WatchTest {
         Await.until("it completes", () -> reader.isComplete);
     }
 
-    /// What it throws is for its thread's handler.
+    /// The subscriber's exception goes to its thread's handler of uncaught exceptions.
     @Test
     void publisher_endsTheWatch_whenTheSubscriberFails() throws InterruptedException {
         var watch = database.watch(KeyRange.prefix("k"));
@@ -248,7 +248,7 @@ class WatchTest {
         watch.publisher().subscribe(reader);
         reader.ask(1);
         put(1);
-        // Before that, who looks at the watch might take the change away.
+        // Polling the watch any earlier could take the event away from the subscriber.
         Await.until("it has failed", () -> !reader.revisions.isEmpty());
 
         Await.until("the watch is closed", () -> isClosed(watch));

@@ -54,7 +54,7 @@ class WritesTest {
         }
     }
 
-    /// It takes as long as that to find out that another member is silent.
+    /// A node needs about a second to find out that another member is silent.
     @Test
     void leaderIsLearnt_alsoFromNodesThatTakeASecondToAnswer() throws InterruptedException {
         cluster.leader(FakeCluster.C);
@@ -173,7 +173,8 @@ class WritesTest {
         }
     }
 
-    /// The first one ends without having done anything, while the second one may have.
+    /// The first call ends without an effect, but the second call with the same id may have had
+    /// one.
     @Test
     void idOfTwoCallsAtOnce_mayHaveBeenCarriedOut() throws InterruptedException {
         var sale = Transaction.of(Operation.put("k", "v")).withId(database.newTransactionId());
@@ -218,7 +219,8 @@ class WritesTest {
         assertThatThrownBy(() -> database.put("k", "v")).isInstanceOf(DiskFullException.class);
     }
 
-    /// A setting of the node, and not what the log decided.
+    /// The refusal comes from one node's setting and not from the log, so it says nothing about the
+    /// lost attempt.
     @Test
     void limitOfOneNode_afterALostAttempt_isAnUnknownOutcome() {
         cluster.eachNode(n -> {
@@ -247,7 +249,8 @@ class WritesTest {
 
         assertThat(database.put("k", "v").revision()).isEqualTo(2);
         assertThat(commits().stream().map(CommitRequest::getId).distinct()).hasSize(2);
-        // A node that is cut off would name the same old revision again.
+        // The read must be strict, because a node that is cut off would return the same old
+        // revision again.
         assertThat(cluster.node(FakeCluster.A).lastRead().getMode()).isEqualTo(ReadMode.STRICT);
     }
 

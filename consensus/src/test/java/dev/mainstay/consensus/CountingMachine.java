@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The smallest honest state machine: remembers every command in order, and keeps state and
-/// position together in one file. Any thread.
+/// A minimal state machine, which remembers every command in order, and keeps state and position
+/// together in one file. Any thread.
 public class CountingMachine implements StateMachine {
 
     private static final String FILE = "state";
@@ -53,7 +53,7 @@ public class CountingMachine implements StateMachine {
         spareSpace = bytes;
     }
 
-    /// What it was told last.
+    /// Returns the spare space that the log has reported last.
     public synchronized long spareSpace() {
         return spareSpace;
     }
@@ -113,7 +113,7 @@ public class CountingMachine implements StateMachine {
         flushes++;
     }
 
-    /// Writes a checkpoint of the present state; what [Peers#fetchCheckpoint] brings.
+    /// Writes a checkpoint of the current state, like one that [Peers#fetchCheckpoint] fetches.
     public LogPosition checkpoint(Path into) throws IOException {
         byte[] bytes;
         LogPosition position;
@@ -172,7 +172,7 @@ public class CountingMachine implements StateMachine {
         return new State(at, commands);
     }
 
-    /// A command that cannot be applied.
+    /// Makes the machine fail when it applies this command.
     public synchronized void poison(String command) {
         poison = command;
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Which member hears which, in tests. Any thread. A wire has a direction; everything that members
-/// say to each other obeys: Raft's messages and the questions of [Peers].
+/// Decides which member can reach which, for each direction. It applies to Raft's messages and to
+/// the requests of [Peers]. Any thread.
 public final class Firewall {
 
     private record Wire(MemberId from, MemberId to) {}
@@ -35,8 +35,8 @@ public final class Firewall {
         }
     }
 
-    /// From now on a connection that loses a message never works again, and nobody is told: what
-    /// TCP looks like for a long time after an outage.
+    /// From now on a connection that loses a message stays dead without an error, as a TCP
+    /// connection does for a long time after an outage.
     public void silently() {
         isSilent = true;
     }
@@ -66,8 +66,8 @@ public final class Firewall {
         waiting.forEach(Runnable::run);
     }
 
-    /// Runs `then` at the next [#heal]: whatever lost a message breaks then, as a connection would.
-    /// Runs `then` at once if the wires were healed since the caller saw the cut.
+    /// Runs `then` at the next [#heal], when a connection that has lost a message breaks. Runs
+    /// `then` at once if the network was healed since the caller saw the cut.
     public void whenHealed(Runnable then) {
         synchronized (onHeal) {
             if (!cut.isEmpty()) {

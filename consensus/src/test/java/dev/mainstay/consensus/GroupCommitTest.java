@@ -36,7 +36,7 @@ class GroupCommitTest {
         private volatile @Nullable Refused refusal;
         private volatile long term = 1;
 
-        /// Takes no entry.
+        /// While this is set, the log accepts no entry.
         private volatile boolean isFull;
 
         @Override
@@ -254,8 +254,8 @@ class GroupCommitTest {
         commit.abandon(Reason.NOT_LEADER);
         appender.next().fate().lost(new Unknown(Reason.TIMED_OUT));
 
-        // The last one was appended before its group was abandoned, or after: told it is either
-        // way.
+        // The last proposal is reported as lost, whether it was appended before or after its group
+        // was abandoned.
         Await.until("all are told", () -> lost.size() == GroupCommit.WINDOW + 1);
         assertThat(lost).allMatch(Unknown.class::isInstance);
         propose(9);

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Trap 11: a member without its memory must not come back under its name.
+/// A member that has lost its data must not come back under its old id.
 class IdentityTest {
 
     private static final MemberId ID = new MemberId("n1", 7);
@@ -23,7 +23,7 @@ class IdentityTest {
         return Identity.claim(directory);
     }
 
-    /// What Ratis leaves behind, as far as it matters here.
+    /// Creates those of Ratis' files that the check of the identity looks for.
     private void formatLog(Identity identity) throws Exception {
         var current = identity.logDirectory().resolve("current");
         Files.createDirectories(current);

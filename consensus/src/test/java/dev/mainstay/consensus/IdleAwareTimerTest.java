@@ -45,8 +45,8 @@ class IdleAwareTimerTest {
         assertThat(timer.getQueue()).hasSize(1);
     }
 
-    /// Whatever is there before [IdleAwareTimer#wake] is seen by a later look, however the two
-    /// meet.
+    /// Work that was added before [IdleAwareTimer#wake] is seen by a later run, however the threads
+    /// interleave.
     @Test
     void nobodyIsOverlooked() {
         var waits = new AtomicBoolean();
@@ -75,7 +75,7 @@ class IdleAwareTimerTest {
         assertThat(timer.getQueue()).isEmpty();
     }
 
-    /// Looks without a pause, so that the two threads meet in every way.
+    /// Spins without sleeping, so that the two threads interleave in many ways.
     private static void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         while (!condition.getAsBoolean()) {

@@ -18,10 +18,10 @@ class IsolationDetectorTest {
     private static final Member B = member("b");
     private static final Member C = member("c");
 
-    /// When Raft has heard of each last; who is missing answers it now.
+    /// When Raft last heard from each member. A member without an entry is answering now.
     private final Map<MemberId, Long> lastHeard = new HashMap<>();
 
-    /// Who is missing does not answer.
+    /// The term that each member reports. A member without an entry does not answer.
     private final Map<Member, Long> terms = new HashMap<>();
 
     private final IsolationDetector isolation =

@@ -43,7 +43,7 @@ class LogHoldsTest {
         pass(61);
         holds.used("a");
         assertThat(holds.limit(DURABLE)).isEqualTo(new LogIndex(40));
-        // It was used for 161 s.
+        // The hold has been in use for 161 s.
         pass(61);
         assertThat(holds.limit(DURABLE)).isEqualTo(new LogIndex(40));
         pass(101);

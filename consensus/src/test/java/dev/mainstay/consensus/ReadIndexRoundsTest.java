@@ -34,7 +34,7 @@ class ReadIndexRoundsTest {
             new ReadIndexRounds(local, peers, stopped(), Duration.ofSeconds(20));
     private final List<ReadIndex> answers = new CopyOnWriteArrayList<>();
 
-    /// Where no time passes.
+    /// Returns a scheduler whose tasks never become due.
     private static ScheduledExecutorService stopped() {
         var never = Executors.newSingleThreadScheduledExecutor();
         never.shutdownNow();
@@ -201,7 +201,8 @@ class ReadIndexRoundsTest {
         assertThat(answers).singleElement().isInstanceOf(NoLeader.class);
     }
 
-    /// It has the term from its disk, and no longer all that it had committed in it.
+    /// A restarted leader reads its term from disk, but no longer knows all that it had committed
+    /// in that term.
     @Test
     void aLeaderThatWasOpenedAnew_provesNothing() {
         read();

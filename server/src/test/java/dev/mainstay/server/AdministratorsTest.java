@@ -53,7 +53,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// Who may administer a node that has TLS and SQL passwords, and where nobody said `auth enable`.
+/// Who may administer a node that has TLS and SQL passwords, but on which `auth enable` was never
+/// run.
 class AdministratorsTest {
 
     private static final String BACKUP = "mainstay.v1.Backups/Backup";

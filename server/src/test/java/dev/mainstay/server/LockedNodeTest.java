@@ -65,7 +65,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// A whole node in this process, with an authority of its own and etcd's users on.
+/// A whole node in this process, with its own certificate authority, and with etcd's authentication
+/// enabled.
 class LockedNodeTest {
 
     private static final String PASSWORD = "the-password-of-root";
@@ -221,7 +222,8 @@ class LockedNodeTest {
                 .noneMatch(line -> line.contains(token.text()));
     }
 
-    /// The folder of a member that has not heard of it is as empty.
+    /// The test deletes the list from the folder, to simulate a member that has not received it
+    /// yet.
     @Test
     void whatIsRevoked_goesThroughTheLog_intoEachMembersFolder() throws Exception {
         var revoked = ours.authority().revoked();

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The data directory of the last release that wrote format 2, under today's node. It has the kinds
-/// of objects that [SqlFormatTest]'s lacks. That node was killed: the vase, the sale of a coat, and
-/// the role and the slot `late` are only in its log.
+/// Opens the data directory of the last release that wrote format 2. It has the kinds of objects
+/// that the data of [SqlFormatTest] lacks. Its node was killed, so the rows of the vase and of the
+/// coat's sale, and the role and the slot `late`, are only in the log.
 class ReleasedCatalogTest {
 
     @TempDir private static Path directory;

@@ -3,7 +3,7 @@ package dev.mainstay.statemachine;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Where the author of random commands takes its decisions from.
+/// The source of the decisions from which random commands are built.
 interface Choices {
 
     /// At least 0, less than `bound`.
@@ -27,7 +27,8 @@ interface Choices {
         };
     }
 
-    /// Numbers that may be made smaller and fewer one by one; after the last one it is always 0.
+    /// Returns choices that replay `numbers`, and then always 0. Shrinking makes the numbers
+    /// smaller and fewer.
     static Choices of(List<Integer> numbers) {
         return new Choices() {
 

@@ -11,8 +11,9 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The disk fails, or the process ends, at every single write, flush and checkpoint in turn: what
-/// is left is the state of some entry, whole, and replay from there comes to the same end.
+/// The disk fails, or the process ends, at each write, flush and checkpoint in turn. The store must
+/// then hold the complete state after some entry, and a replay from there must reach the same final
+/// state.
 class CrashTest {
 
     private static final int ENTRIES = 50;
@@ -45,7 +46,7 @@ class CrashTest {
             var store = MvccStore.open(bytes, feed, SETTINGS);
             breakOff(store, log, n);
             assertThat(bytes.isBroken()).isTrue();
-            // Readers of the broken store still see one state, and which.
+            // Readers of the broken store still see a consistent state, and its position.
             assertIsOf(log, store);
 
             var left = MvccStore.open(bytes.crash(), feed, SETTINGS);

@@ -114,7 +114,8 @@ class EtcdSemanticsTest {
         assertThat(group.store().get(key("a")).version()).isNull();
     }
 
-    /// Ours, not etcd's: the members would run out of memory, all of them, and after each start.
+    /// This limit is not etcd's. Without it all members would run out of memory, again after each
+    /// restart.
     @Test
     void whatFitsNoMemory_isNotDeletedAtOnce() {
         var value = "v".repeat(1_500_000);
@@ -127,7 +128,7 @@ class EtcdSemanticsTest {
         assertThat(group.kv(delete(prefix("k"))).verdict()).isEqualTo(new Committed(48, true));
     }
 
-    /// The same, by many steps on one key each.
+    /// The same limit applies to many steps on one key each.
     @Test
     void manySteps_thatDisplaceTooMuch_areOneTooManyAsWell() {
         var value = "v".repeat(1_500_000);
@@ -269,7 +270,8 @@ class EtcdSemanticsTest {
         assertThat(revoke(77)).isEqualTo(new Done(1, true));
     }
 
-    /// Ours: all at once they would not fit into the members' memory.
+    /// Unlike in etcd, the keys are deleted in parts, because they would not fit into memory at
+    /// once.
     @Test
     void aLeaseWithVeryMuchOnIt_endsInParts_andHasNoTimeMeanwhile() {
         grant(77);
@@ -291,7 +293,8 @@ class EtcdSemanticsTest {
         assertThat(revoke(77)).isEqualTo(new Failed(Failure.LEASE_NOT_FOUND, 53));
     }
 
-    /// Ours too: a key is in more rows than its value, and those would not fit either.
+    /// This limit is not etcd's either. A key is stored in more rows than its value, so long keys
+    /// alone can exhaust the memory.
     @Test
     void manyLongKeys_areNotDeletedAtOnce() {
         grant(77);

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// A random log, what the model says to each of its entries, and what digest the first store that
-/// applied an entry had.
+/// A random log, with the model's results for each entry, and the digest of the first store that
+/// applied it.
 final class LogOfEntries {
 
     final Model model = new Model();

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/// Where a test keeps its bytes, with what can happen to them.
+/// The storage of a test's store, with crashes and restores.
 interface Medium {
 
     ByteStore bytes();

@@ -42,8 +42,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a store must do, as plainly as it can be said: all states ever are kept as maps, nothing is
-/// ever thrown away, and every question is answered by looking at everything.
+/// The specification of a store, written as simply as possible. It keeps all states as maps,
+/// discards nothing, and answers every query by a full scan.
 final class Model {
 
     final List<TreeMap<Key, Version>> states = new ArrayList<>();

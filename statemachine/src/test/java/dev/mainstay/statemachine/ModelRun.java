@@ -80,7 +80,8 @@ final class ModelRun {
         }
     }
 
-    /// What was there is a prefix of the log, whole, and the same as the first time.
+    /// The reopened store must hold a complete prefix of the log, with the same state as the first
+    /// time.
     private void reopen() {
         store = MvccStore.open(medium.bytes(), feed, settings);
         int index = (int) store.position().index();

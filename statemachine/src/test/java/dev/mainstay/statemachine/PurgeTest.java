@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Rows that go as a whole range, with a note of it.
+/// The deletion of a whole range of rows, which leaves a record of the purge.
 class PurgeTest {
 
     private static final Key NOTE = key("catalog");
@@ -83,7 +83,7 @@ class PurgeTest {
         assertThat(store.digest()).isEqualTo(store.recomputeDigest());
     }
 
-    /// It comes again in an entry of its own.
+    /// The postponed purge is proposed again in an entry of its own.
     @Test
     void purge_isPostponed_whenItsEntryHasWrittenThere() {
         assertThat(apply(put(FIRST), purge()).getLast()).isInstanceOf(Verdict.Postponed.class);

@@ -26,8 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Commands as a crowd of clients would send them, few enough keys that they meet; sometimes one,
-/// or its id, is sent again. Everything follows from the choices.
+/// Generates the commands of many clients, on so few keys that they conflict. Sometimes a command
+/// or its id is sent again. The choices determine everything.
 final class RandomCommands {
 
     private static final byte[] KEY_BYTES = {0, 'a', 'b', (byte) 0xFF};
@@ -45,12 +45,12 @@ final class RandomCommands {
     private final List<Command> sent = new ArrayList<>();
     private long revision = 1;
 
-    /// @param settingBytes the size of settings; large ones make the LSN run
+    /// @param settingBytes the size of settings; large ones advance the LSN quickly
     RandomCommands(int settingBytes) {
         this.settingBytes = settingBytes;
     }
 
-    /// A command from somebody who has seen at most the model's state.
+    /// Returns a command of a client that has seen at most the model's state.
     Command next(Choices taken, Model model) {
         choices = taken;
         revision = model.revision();
@@ -58,7 +58,7 @@ final class RandomCommands {
             var again = sent.get(Math.max(0, sent.size() - 1 - choices.upTo(40)));
             return switch (choices.upTo(8)) {
                 case 0, 1 -> new VoidTxn(again.id(), again.since());
-                // Nobody should: another command under a used id.
+                // A misbehaving client sends another command under a used id.
                 case 2 -> fresh(again.id(), model);
                 default -> again;
             };

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplayTest {
 
-    /// Found again long after, the answers are those that were given, or compacted.
+    /// When the answers are recomputed much later, they equal the original ones, or are reported as
+    /// compacted.
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {61, 62, 64, 65})
     void answers_areFoundAgain_orCompacted(long seed) throws Exception {
@@ -89,7 +90,7 @@ class ReplayTest {
         }
     }
 
-    /// Answers are for one member only, so wanting them must not change what is there.
+    /// Only one member computes the answers, so computing them must not change the state.
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {71, 72})
     void aMemberWhereNobodyWaits_comesToTheSameState(long seed) {

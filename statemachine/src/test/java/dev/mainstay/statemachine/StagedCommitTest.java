@@ -89,7 +89,7 @@ class StagedCommitTest {
                 .isEqualTo(new Verdict.Failed(Verdict.Failure.PARTS_MISSING, 1));
     }
 
-    /// Nobody can commit them any more, as their transaction is as old.
+    /// These parts can no longer commit, because their transaction is below the floor too.
     @Test
     void parts_belowTheOutcomeFloor_areDeleted() {
         apply(part(0, A));

@@ -35,7 +35,7 @@ class StoreReadsTest {
         readBesideWrites(Medium.rocks(directory));
     }
 
-    /// Also while another thread changes it, and for a view of the past.
+    /// The definitions are right even while another thread changes them, and in a view of the past.
     @Test
     void definitions_areThoseOfEachState() throws Exception {
         var epoch = Key.copyOf(Keyspace.CATALOG, (byte) 'E');
@@ -119,8 +119,8 @@ class StoreReadsTest {
         }
     }
 
-    /// A load of new keys leaves nothing to forget, however much log it makes. How much an old
-    /// version takes is an estimate by samples as long as it is in memory.
+    /// Loading new keys leaves no old versions, however long the log grows. The size of old
+    /// versions that are still in memory is estimated from samples.
     @Test
     void historyBytes_countsOldVersionsOnly(@TempDir Path directory) {
         var value = "x".repeat(10_000);

@@ -78,7 +78,7 @@ class StoreTest {
         }
     }
 
-    /// Else there would be more and more of it under a load of large transactions.
+    /// Otherwise garbage would pile up under a load of large transactions.
     @Test
     void garbage_isCollectedAsFastAsItIsMade() {
         try (var group = new TestGroup()) {

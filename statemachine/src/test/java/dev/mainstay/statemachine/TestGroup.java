@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A store with a log of one's own: commands go in one per entry, or as many as one likes.
+/// A store to which the test applies commands directly, one or several in each entry.
 final class TestGroup implements AutoCloseable {
 
     static final long TERM = 3;

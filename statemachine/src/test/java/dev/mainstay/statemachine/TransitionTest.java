@@ -199,7 +199,7 @@ class TransitionTest {
         assertThat(results.getFirst().verdict()).isEqualTo(new Committed(2, true));
     }
 
-    /// They are read again by whoever answers: the entries behind this one do not wait for it.
+    /// The member that answers reads the keys afterwards, so that later entries do not wait.
     @Test
     void aRangeOverManyKeys_isNotAnsweredWhileEntriesWait() {
         for (int i = 0; i <= 1_000; i++) {
@@ -399,8 +399,7 @@ class TransitionTest {
                 .isEqualTo(new Committed(5, true));
     }
 
-    /// What was stored is found again, also when it is no longer remembered that there is
-    /// something.
+    /// Stored outcomes are still found after their node has been evicted from the memory.
     @Test
     void anIdIsCarriedOutOnce_whateverNumberOfNodesCameLater() {
         var first = new VoidTxn(new TxnId(0, (1L << TxnId.COUNTER_BITS) + 7), 1);
@@ -412,7 +411,7 @@ class TransitionTest {
         assertThat(group.apply(first).isRepeated()).isTrue();
     }
 
-    /// They do not say how old they are.
+    /// Outcomes of the first format do not record their age.
     @Test
     void outcomesOfTheFirstFormat_areFound_untilTheyAreCollected() {
         var command = new VoidTxn(group.id(), 1);
@@ -420,7 +419,7 @@ class TransitionTest {
         try (var rows = group.bytes().scan(ColumnFamily.OUTCOME, new byte[0], null, false);
                 var batch = group.bytes().newBatch()) {
             assertThat(rows.next()).isTrue();
-            // Without the zero and the revision.
+            // The first format lacks the leading zero and the revision.
             batch.put(
                     ColumnFamily.OUTCOME,
                     rows.key(),
@@ -439,7 +438,8 @@ class TransitionTest {
         }
     }
 
-    /// The last id of one node and the first of the next follow each other as numbers only.
+    /// The last id of one node and the first id of the next node are consecutive numbers, but
+    /// belong in different rows.
     @Test
     void outcomes_ofTwoNodes_neverShareARow() {
         long last = (2L << TxnId.COUNTER_BITS) - 1;

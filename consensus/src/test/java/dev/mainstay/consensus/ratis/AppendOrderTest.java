@@ -93,7 +93,7 @@ class AppendOrderTest {
         assertThat(given).endsWith("3: [7]", "4: [6]");
     }
 
-    /// They keep a leader in office, whatever the disk does.
+    /// Heartbeats do not wait for the disk, so a slow disk does not depose the leader.
     @Test
     void heartbeats_neverWait_andSayNothingOfEntriesUnderWay() {
         send(request(3, 5, 5));
@@ -178,21 +178,21 @@ class AppendOrderTest {
         assertThat(given).containsExactly("4: [5]");
     }
 
-    /// Over a real log whose disk is slow while the leader changes. Without this class the member
-    /// confirms the new leader's entry and keeps the old one.
+    /// Uses a real log whose disk is slow while the leader changes. Without `AppendOrder`, the
+    /// member acknowledges the new leader's entry but keeps the old leader's.
     @Test
     void aFollower_hasWhatItConfirms(@TempDir Path root) throws Exception {
         assertThat(termAfterAChangeOfLeader(root.resolve("ordered"), true)).isEqualTo(4);
     }
 
-    /// When this fails, Ratis may have been mended, and this class may go.
+    /// If this test fails, Ratis may have fixed the bug, and `AppendOrder` may be unnecessary.
     @Test
     void ratisAlone_confirmsWhatItDoesNotHave(@TempDir Path root) throws Exception {
         assertThat(termAfterAChangeOfLeader(root.resolve("stock"), false)).isEqualTo(3);
     }
 
-    /// The term of the entry that the member has at the index where two leaders sent one each, and
-    /// the second was told that it is there.
+    /// Two leaders each send an entry for the same index, and the member acknowledges the second.
+    /// Returns the term of the entry that the member then has at that index.
     private static long termAfterAChangeOfLeader(Path root, boolean isGuarded) throws Exception {
         try (var follower = new SlowFollower(root, !isGuarded)) {
             var member = follower.asked(isGuarded);
@@ -206,7 +206,7 @@ class AppendOrderTest {
         }
     }
 
-    /// It voted for a candidate without that entry, which will replace it.
+    /// The follower has voted for a candidate that lacks the entry, and that will overwrite it.
     @Test
     void aFollower_doesNotConfirm_whatItAppendedAfterItsVote(@TempDir Path root) throws Exception {
         assertThat(answerAfterAVote(root.resolve("guarded"), true))
@@ -218,7 +218,8 @@ class AppendOrderTest {
         assertThat(answerAfterAVote(root.resolve("stock"), false)).isEqualTo(AppendResult.SUCCESS);
     }
 
-    /// To the second of two entries, while the first waits for the disk and a vote comes between.
+    /// Returns the reply to the second of two entries, when a vote arrives between them while the
+    /// first still waits for the disk.
     private static AppendResult answerAfterAVote(Path root, boolean isGuarded) throws Exception {
         try (var follower = new SlowFollower(root, !isGuarded)) {
             var member = follower.asked(isGuarded);
@@ -235,7 +236,7 @@ class AppendOrderTest {
         }
     }
 
-    /// Ratis would forget them, and whoever waits for the answer would wait for ever.
+    /// Ratis would drop the pending entries, and their sender would wait for a reply for ever.
     @Test
     void whileEntriesAreOnTheirWayToTheDisk_nothingIsInstalled(@TempDir Path root)
             throws Exception {

@@ -48,7 +48,8 @@ class AppenderTest {
         assertThat(indexes(Appender.read(index -> entry(index, most), 1, 9))).containsExactly(1L);
     }
 
-    /// Ratis would put another thread in its place, whose follower counts for no majority.
+    /// Otherwise Ratis replaces the appender's thread, and the follower no longer counts towards
+    /// the majority.
     @Test
     void aReadOfTheLogThatThrows_isTriedAgain_andTheFollowerCounts(@TempDir Path root)
             throws Exception {

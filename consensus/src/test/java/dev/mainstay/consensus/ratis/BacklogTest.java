@@ -16,7 +16,7 @@ class BacklogTest {
     private final AtomicLong committed = new AtomicLong(-1);
     private final Backlog backlog = new Backlog(applied::get, committed::get);
 
-    /// One entry of half of what there is room for.
+    /// Returns a request with one entry that fills half of the backlog.
     private static AppendEntriesRequestProto half(long index) {
         var data = ByteString.copyFrom(new byte[(int) (Backlog.BYTES_MAX / 2)]);
         return AppendEntriesRequestProto.newBuilder()
@@ -48,7 +48,7 @@ class BacklogTest {
         assertThat(backlog.admit(half(5))).isCompleted();
     }
 
-    /// It may be what the others need to be committed.
+    /// The waiting entry may be the one that lets the earlier entries commit.
     @Test
     void whatIsNotCommitted_letsNobodyWaitForEver() throws Exception {
         assertThat(backlog.admit(half(0))).isCompleted();
@@ -57,7 +57,7 @@ class BacklogTest {
         Await.until("it is taken all the same", backlog.admit(half(2))::isDone);
     }
 
-    /// A state that takes nothing must not fill the memory.
+    /// Entries must not fill the memory while the state machine applies nothing.
     @Test
     void whatIsCommittedAndNotApplied_keepsTheRestOut() throws Exception {
         assertThat(backlog.admit(half(0))).isCompleted();

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a power loss cannot have done to a log, on files of the form that Ratis writes.
+/// Damage to a log that a power loss cannot have caused. The files have the format that Ratis
+/// writes.
 class DamagedLogTest {
 
     private static final int ENTRY_BYTES = 100_000;
@@ -58,7 +59,7 @@ class DamagedLogTest {
         Files.write(file, bytes.toByteArray());
     }
 
-    /// As a disk does that never wrote one of its sectors, or lost it later.
+    /// Simulates a disk that never wrote a sector, or lost it later.
     private void loseASectorOfTheFirstEntry() throws IOException {
         var bytes = Files.readAllBytes(file);
         Arrays.fill(bytes, 1_024, 1_536, (byte) 0);

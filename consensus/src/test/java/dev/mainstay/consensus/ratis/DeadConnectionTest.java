@@ -20,7 +20,7 @@ class DeadConnectionTest {
                 group.firewall().isolate(node.id(), group.ids());
             }
             Await.until("leaderless", () -> !leader.log().status().isLeader());
-            // Everybody has asked everybody for a vote.
+            // After this time every member has asked every other member for a vote.
             Thread.sleep(Duration.ofSeconds(2));
 
             group.firewall().heal();

@@ -29,7 +29,7 @@ class ElectionTimerTest {
         unused.shutdownNow();
     }
 
-    /// A member whose leader's last word is as old as the test says.
+    /// A follower for which the test sets how long the leader has been silent.
     private static final class Scripted implements Follower {
 
         private final double turn;
@@ -117,7 +117,7 @@ class ElectionTimerTest {
         var follower = new Scripted(0);
         follower.isFailing = true;
         follower.silentMillis = 5_000;
-        // Long enough that no look counts as late.
+        // The timeout is long enough that the timer never takes its own delay for a pause.
         new ElectionTimer(() -> follower, unused, Runnable::run, Duration.ofSeconds(2)).start();
 
         Await.until("a campaign", () -> follower.campaigns > 0);
@@ -163,13 +163,13 @@ class ElectionTimerTest {
             var behind = group.followersOf(leader).getFirst();
             var other = group.followersOf(leader).getLast();
 
-            // It cannot apply anything meanwhile.
+            // The member cannot apply entries while the test holds this lock.
             synchronized (behind.machine()) {
                 leader.commit("what is left to apply");
                 Await.until("it is committed there", () -> !isUpToDate(behind));
                 Await.until("and with the other", () -> committed(other) == committed(behind));
                 group.isolate(leader);
-                // From then on each would vote for the other.
+                // After this much silence each follower would vote for the other.
                 Await.until("silence", () -> server(other).silentMillis() > 6_100);
                 Await.until("there too", () -> server(behind).silentMillis() > 6_100);
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Traps 3, 10 and 12: a member that can no longer be trusted says so, and a vote lasts.
+/// A member that can no longer be trusted reports its failure, and a vote is durable.
 class FailureTest {
 
     @TempDir Path root;
@@ -52,7 +52,7 @@ class FailureTest {
         }
     }
 
-    /// Applies nothing while it is the one that is held.
+    /// A state machine that applies nothing while the test holds it.
     private static final class HeldMachine extends CountingMachine {
 
         private final AtomicReference<@Nullable Object> held;
@@ -62,7 +62,7 @@ class FailureTest {
             this.held = held;
         }
 
-        /// Whoever asks what was applied must not wait meanwhile.
+        /// Threads that ask for the applied position must not block meanwhile.
         @Override
         @SuppressWarnings("UnsynchronizedOverridesSynchronized")
         public void apply(Entry entry) {
@@ -140,7 +140,7 @@ class FailureTest {
     private static class CountedDisk implements TestHooks.Disk {
 
         private final Queue<Path> synced = new ConcurrentLinkedQueue<>();
-        // Those of before the permission to format was used up.
+        // The paths that were synced before the permission to format was used up.
         private final Queue<Path> syncedFirst = new ConcurrentLinkedQueue<>();
         private final AtomicReference<Long> free = new AtomicReference<>(Long.MAX_VALUE);
 
@@ -219,7 +219,7 @@ class FailureTest {
         }
     }
 
-    /// Ratis ends such an election without a word, and the member would be a candidate for ever.
+    /// Ratis ends such an election silently, and the member would stay a candidate for ever.
     @Test
     void aCandidateWhoseVoteCannotBeWritten_isAFailure() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {
@@ -248,7 +248,8 @@ class FailureTest {
         }
     }
 
-    /// Whoever answered all the same would lend its vote to a leader, and might forget it.
+    /// A member that granted the vote anyway could help to elect a leader, and then forget that it
+    /// has voted.
     @Test
     void aVoteThatCannotBeMadeDurable_isNotGiven() throws Exception {
         try (var group =
@@ -273,7 +274,7 @@ class FailureTest {
         }
     }
 
-    /// Breaks once the log is there.
+    /// A disk that fails once the log has been created.
     private static final class BrokenDisk extends CountedDisk {
 
         @Override
@@ -308,7 +309,7 @@ class FailureTest {
         }
     }
 
-    /// Takes nothing while `isBroken`.
+    /// A disk that refuses all writes while `isBroken` is set.
     private static final class StubbornDisk extends CountedDisk {
 
         private final AtomicBoolean isBroken;
@@ -403,7 +404,7 @@ class FailureTest {
         }
     }
 
-    /// Done at once if it is refused.
+    /// The future completes at once if the proposal is refused.
     private static CompletableFuture<ProposalFailure> lost(
             LocalGroup.Node leader, String command, Footprint footprint) {
         var lost = new CompletableFuture<ProposalFailure>();
@@ -455,7 +456,7 @@ class FailureTest {
         }
     }
 
-    /// Whatever is given up, something else takes at once.
+    /// Simulates another process that at once takes all the space that the ballast frees.
     @Test
     void onADiskThatStaysFull_theLastOfTheBallastWaitsForAVote() throws Exception {
         long piece = 8 << 20;

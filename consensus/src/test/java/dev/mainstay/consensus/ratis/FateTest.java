@@ -24,7 +24,7 @@ import org.apache.ratis.util.ResourceSemaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Traps 2, 8 and 9: what a proposer hears is true.
+/// The outcome that a proposer is told is always true.
 class FateTest {
 
     @TempDir Path root;
@@ -43,8 +43,8 @@ class FateTest {
         }
     }
 
-    /// Ratis says "not leader" for an entry that is committed later: whoever believed it would
-    /// report a committed transaction as refused.
+    /// Ratis reports "not leader" for an entry that is committed later. Trusting that would report
+    /// a committed transaction as refused.
     @Test
     void aProposalThatALosingLeaderHadInItsLog_isUnknown_andMayBeCommitted() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {
@@ -72,8 +72,8 @@ class FateTest {
         }
     }
 
-    /// Ratis then throws instead of answering. An entry that stays in flight for ever takes a place
-    /// from all later ones.
+    /// Ratis then throws instead of answering. An entry that stayed in flight would use up a slot
+    /// of the window for ever.
     @Test
     void anEntryAppliedWhileItsLeaderStepsDown_isInFlightNoMore() throws Exception {
         var begun = new CompletableFuture<Void>();
@@ -108,7 +108,8 @@ class FateTest {
         return node.log().gauges().getOrDefault("proposals.entries.inflight", -1.0);
     }
 
-    /// What a leader that steps down does first; Ratis does not show it.
+    /// Closes the pending requests, as a leader does first when it steps down. Ratis has no API for
+    /// that.
     private static void closeRequests(LocalGroup.Node leader) throws ReflectiveOperationException {
         var role = invoke(Objects.requireNonNull(leader.log().current()).division(), "getRole");
         var requests =
@@ -208,7 +209,8 @@ class FateTest {
         }
     }
 
-    /// Once an entry has its place, nobody may hear that it was refused: it may be committed yet.
+    /// An entry that is in the log must not be reported as refused, because it may still be
+    /// committed.
     @Test
     void closing_doesNotKnowAboutWhatIsInTheLog() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {

@@ -81,7 +81,7 @@ class GroupGuardTest {
     void ofTwoThatCampaignAtOnce_oneGivesWay() {
         assertThat(GroupGuard.isFirst("n1", TermIndex.valueOf(2, 7), preVote("n2", 7))).isTrue();
         assertThat(GroupGuard.isFirst("n2", TermIndex.valueOf(2, 7), preVote("n1", 7))).isFalse();
-        // Whose log is longer is for Ratis to say.
+        // Comparing the lengths of the logs is left to Ratis.
         assertThat(GroupGuard.isFirst("n1", TermIndex.valueOf(2, 7), preVote("n2", 8))).isFalse();
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A group of three does what a replicated log is for.
+/// The basic guarantees of a replicated log, in a group of three.
 class GroupTest {
 
     @TempDir Path root;

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// What a member's listener heard. Any thread.
+/// Records the calls to a member's listener. Any thread.
 public final class Heard implements LogListener {
 
     private final Map<String, Object> last = new ConcurrentHashMap<>();
@@ -46,7 +46,7 @@ public final class Heard implements LogListener {
         last.put("failed", reason);
     }
 
-    /// All that were heard, in their order.
+    /// Returns all memberships that the listener was told, in their order.
     public List<Membership> memberships() {
         return memberships;
     }

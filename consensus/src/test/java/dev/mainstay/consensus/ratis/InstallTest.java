@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Traps 4, 5, 6, 7 and 17: a member that was away catches up, whatever happens meanwhile.
+/// A member that was away catches up, whatever happens meanwhile.
 class InstallTest {
 
     @TempDir Path root;
@@ -96,7 +96,8 @@ class InstallTest {
             awaitSame(away, leader);
 
             assertThat(away.machine().installs()).isEqualTo(1);
-            // Had it died right then, its log would not have passed for a damaged one.
+            // The adopted index is on disk, so after a crash at that moment the log would not have
+            // looked damaged.
             assertThat(noted).hasValue(away.machine().durable().index().value() + "\n");
             assertThat(away.heard().failure()).isEmpty();
             assertStreamsOnlyWhatFollows(away.machine().durable().index(), away, leader);
@@ -114,7 +115,8 @@ class InstallTest {
         }
     }
 
-    /// The log would be purged faster than a checkpoint is fetched, each time again.
+    /// Otherwise the log could be purged faster than a checkpoint is fetched, and the member would
+    /// fetch again and again.
     @Test
     void whatComesAfterACheckpointThatIsFetched_isKeptInTheLog() throws Exception {
         try (var group = start()) {
@@ -161,7 +163,7 @@ class InstallTest {
         }
     }
 
-    /// With one fetch per leader, a storm of transfers would let none come to its end.
+    /// If each new leader restarted the fetch, frequent leader changes would let no fetch finish.
     @Test
     void theLeaderChangesDuringTheFetch_andTheNextOneIsServedByIt() throws Exception {
         try (var group = start()) {
@@ -355,7 +357,7 @@ class InstallTest {
         }
     }
 
-    /// Says after its second flush that only the beginning is durable.
+    /// After its second flush, this machine reports only index 0 as durable.
     private static final class ForgetfulMachine extends CountingMachine {
 
         ForgetfulMachine(Path directory) throws IOException {

@@ -27,7 +27,7 @@ final class InterimLeaderTest {
             Await.until("all have it", () -> other.machine().has("first"));
             long term = leader.log().status().term();
 
-            // It cannot apply anything meanwhile.
+            // The member cannot apply entries while the test holds this lock.
             synchronized (behind.machine()) {
                 for (int i = 0; i < 20; i++) {
                     leader.commit("command " + i);

@@ -56,13 +56,13 @@ public final class LocalGroup implements AutoCloseable {
     static final String FIRST_ELECTION = "raft.server.rpc.first-election.timeout.";
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
-    /// A port that was given to a member which has not started is free for the next one that looks.
-    /// Of the ports from 12,000 to 27,000.
+    /// A port that is assigned to a member which has not started looks free to other processes. So
+    /// the ports from 12,000 to 27,000 are divided into this many shares.
     private static final int PORT_SHARES = 4;
 
     private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
 
-    /// What a test wants different; the fields have defaults that suit a quick test.
+    /// The options of a group. The defaults suit a quick test.
     public static final class Options {
 
         Duration electionTimeout = ELECTION_TIMEOUT;
@@ -75,7 +75,7 @@ public final class LocalGroup implements AutoCloseable {
         Machines machines = CountingMachine::new;
         @Nullable Crews crews;
 
-        /// Runs when a member's group has started, and its port has not.
+        /// Runs after a member's Raft group has started, and before its port opens.
         @Nullable Callable<?> beforePort;
 
         Map<String, String> properties = new HashMap<>();
@@ -105,7 +105,8 @@ public final class LocalGroup implements AutoCloseable {
             return LogFixtures.smallSegments(this);
         }
 
-        /// What the disks of all members say, and from where on they count as nearly full.
+        /// Sets the free space that all members' disks report, and the reserve below which a disk
+        /// counts as nearly full.
         public Options freeBytes(LongSupplier free, long reserve) {
             return freeBytesOf(_ -> free.getAsLong(), reserve);
         }
@@ -132,7 +133,7 @@ public final class LocalGroup implements AutoCloseable {
         }
     }
 
-    /// What stands on a member's log, and what the log stands on.
+    /// The collaborators of a member's log: its state machine, its listener and its peers.
     public interface Crew {
 
         StateMachine machine();
@@ -141,14 +142,14 @@ public final class LocalGroup implements AutoCloseable {
 
         Peers peers();
 
-        /// The log runs.
+        /// Called when the log has started.
         void serve(RatisLog log);
 
-        /// The log has been closed.
+        /// Called when the log has been closed.
         void leave();
     }
 
-    /// Makes what belongs to a member, for one life of its log.
+    /// Creates a member's [Crew] for each start of its log.
     public interface Crews {
 
         Crew board(Node node, Identity identity) throws IOException, CannotStartException;
@@ -239,9 +240,9 @@ public final class LocalGroup implements AutoCloseable {
                 port);
     }
 
-    /// Below those that the kernel gives to outgoing connections: one of these may take a port
-    /// while its member is stopped. So might tests in another process, but each has its own share.
-    /// The other ports of a member lie above it.
+    /// Returns a port below the ephemeral range, where an outgoing connection could take it while
+    /// its member is stopped. Each test process has its own share of ports. A member's other ports
+    /// lie above the returned one.
     public static int freePort() {
         while (true) {
             int share = Integer.getInteger("test.fork", 0) % PORT_SHARES;
@@ -252,7 +253,7 @@ public final class LocalGroup implements AutoCloseable {
             try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException e) {
-                // Taken: another one.
+                // The port is in use, so try another.
             }
         }
     }
@@ -285,7 +286,7 @@ public final class LocalGroup implements AutoCloseable {
         return nodes.stream().map(Node::id).toList();
     }
 
-    /// The leader that can work now; waits for one.
+    /// Waits for a leader that is ready, and returns it.
     public Node awaitLeader() throws Exception {
         return awaitLeaderOtherThan(null);
     }
@@ -405,7 +406,7 @@ public final class LocalGroup implements AutoCloseable {
             electionTimeout = timeout;
         }
 
-        /// Campaigns as if the election timeout were over. A leader that is well stays.
+        /// Campaigns as if the election timeout were over. A healthy leader is not deposed.
         public void campaign() {
             Elections.campaign(log());
         }
@@ -424,7 +425,7 @@ public final class LocalGroup implements AutoCloseable {
                     && leader.log().matchIndex(id()).value() >= 0;
         }
 
-        /// The next start listens on another port; nobody else knows.
+        /// Makes the next start listen on another port, without telling the other members.
         public void move() {
             port = freePort();
             member =
@@ -528,7 +529,8 @@ public final class LocalGroup implements AutoCloseable {
             return position;
         }
 
-        /// Proposes; the future hears [ProposalFailure], or stays silent when it is applied.
+        /// Proposes a command. The future completes with a [ProposalFailure], and never if the
+        /// command is applied.
         public CompletableFuture<ProposalFailure> propose(String command) {
             var lost = new CompletableFuture<ProposalFailure>();
             log().propose(
@@ -554,7 +556,8 @@ public final class LocalGroup implements AutoCloseable {
         }
     }
 
-    /// The usual crew: counts commands, remembers what it heard, asks within the JVM.
+    /// The default [Crew]: it counts commands, records the listener's calls, and reaches its peers
+    /// within the JVM.
     private final class Counting implements Crew {
 
         private final StateMachine machine;

@@ -50,7 +50,8 @@ class LogStateCheckTest {
         assertThat(SegmentFile.in(current)).isEmpty();
     }
 
-    /// What follows the state may have been acknowledged.
+    /// The entries after the state's position may have been acknowledged, so they must not be
+    /// dropped.
     @Test
     void aDamagedLog_isNotTakenForOneThatEndsBeforeTheState() throws Exception {
         var first = segments.getFirst();

@@ -47,7 +47,7 @@ class LostAnswerTest {
         }
     }
 
-    /// It refuses to take such an entry again.
+    /// A follower refuses an entry that it has already committed.
     @Test
     void anEntryThatTheFollowerHasCommitted_isNotSentForEver() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {

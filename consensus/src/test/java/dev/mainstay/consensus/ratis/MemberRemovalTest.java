@@ -28,7 +28,7 @@ class MemberRemovalTest {
 
     private final Heard heard = new Heard();
 
-    /// Whoever is asked says the same.
+    /// Peers that all give the same answer.
     private record Answer(Optional<Boolean> takesPart) implements Peers {
 
         @Override

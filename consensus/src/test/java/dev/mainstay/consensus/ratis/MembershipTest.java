@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Traps 14 and 16, and changes of who votes and who leads.
+/// Changes of the voters and of the leader.
 class MembershipTest {
 
     private static final Duration PATIENCE = LogFixtures.PATIENCE;
@@ -212,7 +212,7 @@ class MembershipTest {
         }
     }
 
-    /// No checkpoint ever arrives whole.
+    /// A state machine that fails to install any checkpoint.
     private static final class Unlucky extends CountingMachine {
 
         Unlucky(Path directory) throws IOException {
@@ -260,7 +260,7 @@ class MembershipTest {
             dead.stop();
             var fresh = group.joiner();
             fresh.start();
-            // It may be restarted as often as it likes before it is added.
+            // A joining member may restart any number of times before it is added.
             fresh.stop();
             fresh.start();
             assertThat(fresh.log().status().role()).isEqualTo(Role.JOINING);
@@ -381,7 +381,7 @@ class MembershipTest {
         }
     }
 
-    /// As a leader sees them.
+    /// A leader's view of its followers, in which all but one answer.
     private record AllBut(MemberId silent) implements GroupChanges.Followers {
 
         @Override
@@ -397,7 +397,8 @@ class MembershipTest {
 
     @Test
     void aReplacementThatWasHalfMade_isCompleted() throws Exception {
-        // Longer than the patience: a join in an idle group must not wait for an election timeout.
+        // Longer than the test waits, because a join in an idle group must not need an election
+        // timeout.
         var timeout = Duration.ofSeconds(50);
         try (var group = LocalGroup.started(root, 3, options -> options.electionTimeout(timeout))) {
             var leader = group.awaitLeader();
@@ -545,7 +546,7 @@ class MembershipTest {
         }
     }
 
-    /// As after a lost disk, or with a configuration that was copied from the leader's.
+    /// This happens after a lost disk, or with a configuration that was copied from the leader's.
     @Test
     void aNewMember_atTheAddressOfAnother_isRefused_unlessItTakesItsPlace() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {

@@ -163,8 +163,8 @@ class MetadataCopyTest {
         }
     }
 
-    /// It acknowledged entries of a term that it could not write down: it may not vote in that
-    /// term.
+    /// The member has acknowledged entries of a term that it could not store, so it must not vote
+    /// in that term.
     @ParameterizedTest
     @ValueSource(strings = {"", "term=0\nvotedFor=n1\n"})
     void aVote_isNotOlderThanTheLog(String left) throws Exception {
@@ -201,7 +201,7 @@ class MetadataCopyTest {
         return file.endsWith("raft-meta") || file.endsWith("raft-meta.conf");
     }
 
-    /// Whoever asks how a member stands while it stops gets an answer, not an error.
+    /// Asking for the status of a member that is stopping gives an answer, not an error.
     @Test
     void aClosedLog_stillSaysHowTheMemberStands() throws Exception {
         try (var group = LocalGroup.started(directory, 1)) {

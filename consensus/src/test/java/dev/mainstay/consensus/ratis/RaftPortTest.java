@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Two ports talk; whoever answers behind them is fake.
+/// Two real ports exchange messages, and fakes answer the requests.
 class RaftPortTest {
 
     private static final MemberId CALLER = new MemberId("n1", 1);
@@ -131,7 +131,7 @@ class RaftPortTest {
                 .hasMessageContaining("disk full");
     }
 
-    /// Longer than a connection may be silent.
+    /// The answer takes longer than a connection's idle timeout.
     @Test
     void anAnswerThatTakesLong_isAwaited() throws IOException {
         var port =
@@ -144,8 +144,8 @@ class RaftPortTest {
         assertThat(ask(port, 7)).isEqualTo(7);
     }
 
-    /// What is sent lies in the system's buffers at once, and arrives by and by: at 4 Mbit/s a
-    /// large request takes longer than a connection may be silent.
+    /// The sender's write returns at once, and the bytes arrive slowly. At 4 Mbit/s a large request
+    /// takes longer than a connection's idle timeout.
     @Test
     void aRequestOverASlowLine_arrives() throws IOException {
         var port = open(RaftPortTest::confirmed);
@@ -226,7 +226,7 @@ class RaftPortTest {
         }
     }
 
-    /// A browser, a scanner, a member of a later version.
+    /// The stranger may be a browser, a port scanner or a member of a later version.
     @Test
     void aStranger_isHungUpOn_andOthersAreServed() throws Exception {
         var called = open(RaftPortTest::confirmed);
@@ -241,7 +241,7 @@ class RaftPortTest {
         assertThat(ask(called, 7)).isEqualTo(7);
     }
 
-    /// A greeting, and the beginning of a request that is as long as one may be.
+    /// Returns a greeting, and the first bytes of a request of the maximum length.
     private static byte[] beginning() {
         var greeting = WireFormat.greeting(WireFormat.Kind.ENTRIES, CALLED_ID);
         return ByteBuffer.allocate(greeting.length + 5)
@@ -277,7 +277,7 @@ class RaftPortTest {
         }
     }
 
-    /// Of whoever does not know its id, a member reads nothing that could fill its memory.
+    /// A member reads no large request from a caller that does not know the member's id.
     @Test
     void aStrangerWhoKnowsTheProtocol_isHungUpOn() throws Exception {
         var called = open(RaftPortTest::confirmed);
@@ -307,7 +307,7 @@ class RaftPortTest {
         } catch (SocketTimeoutException e) {
             return false;
         } catch (IOException e) {
-            // Reset, as what it sent was not read.
+            // The connection was reset, because the member closed it with unread bytes.
             return true;
         }
     }

@@ -13,12 +13,12 @@ import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Parts of Ratis that it promises to nobody, and whose change no other test would show.
+/// Checks the internals of Ratis that we rely on, and whose change no other test would show.
 class RatisPartsTest {
 
     private static final String INNER = "org.apache.ratis.server.impl.";
 
-    /// Else each proposal goes through a thread of a pool again.
+    /// Otherwise each proposal would pass through a thread pool.
     @Test
     void aGroupTakesProposalsItself() throws ClassNotFoundException {
         var group = Class.forName(INNER + "RaftServerImpl");
@@ -27,7 +27,8 @@ class RatisPartsTest {
         assertThat(RaftClientAsynchronousProtocol.class).isAssignableFrom(group);
     }
 
-    /// By it `GroupChanges` knows an offer that Ratis will never take back.
+    /// `GroupChanges` recognizes by this text a failed transfer of leadership that Ratis never
+    /// cleans up.
     @Test
     void anOfferOfLeadershipThatFailed_isCalledSo() throws IOException {
         var name = "/" + INNER.replace('.', '/') + "TransferLeadership.class";

@@ -44,13 +44,13 @@ class ReplicaRoleTest {
             assertThat(isVotedFor(member, 5, 0)).as("lacks an entry").isFalse();
             assertThat(isVotedFor(member, 6, 1)).isTrue();
 
-            // Whoever was elected had not heard of the promotion.
+            // The new leader's log does not have the promotion.
             append(member, 2, 7, 0, replica);
             assertThat(member.role()).isEqualTo(RaftPeerRole.LISTENER);
         }
     }
 
-    /// They find the replica in both halves of the change. The test's member is 0.
+    /// The replica is in both the old and the new configuration. The member under test is number 0.
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void whoeverIsElectedInTheMiddleOfAPromotion_completesIt(int replica) throws Exception {
@@ -81,7 +81,7 @@ class ReplicaRoleTest {
                 .isEqualTo(AppendResult.SUCCESS);
     }
 
-    /// By a candidate whose log ends at this entry of term 3.
+    /// Whether the member votes for a candidate whose log ends at the entry `last` of term 3.
     private static boolean isVotedFor(SlowFollower member, long term, long last) throws Exception {
         return member.asked(true).vote(member.vote(1, term, 3, last)).getServerReply().getSuccess();
     }

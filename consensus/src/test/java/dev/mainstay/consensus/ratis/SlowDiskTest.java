@@ -38,8 +38,8 @@ class SlowDiskTest {
         });
     }
 
-    /// How many entries the leader has not sent to the one that is furthest behind, after it has
-    /// committed some, each on its own.
+    /// Commits some entries one by one, and returns how many the leader has not sent to the slowest
+    /// follower.
     private static long unsent(LocalGroup group) throws Exception {
         var leader = group.awaitLeader();
         for (int i = 0; i < ENTRIES; i++) {
@@ -73,7 +73,7 @@ class SlowDiskTest {
         }
     }
 
-    /// What it was sent it has, but its answers went with the connection.
+    /// The follower has all that it was sent, but its replies were lost with the connection.
     @Test
     void aFollowerWhoseAnswersWereLost_isSentMoreAtOnce() throws Exception {
         try (var group = start()) {

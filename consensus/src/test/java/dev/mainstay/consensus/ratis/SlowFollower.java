@@ -71,7 +71,7 @@ final class SlowFollower implements AutoCloseable {
         this(root, PATIENCE);
     }
 
-    /// @param electionTimeout after which it wants to lead
+    /// @param electionTimeout the time after which the member campaigns
     SlowFollower(Path root, Duration electionTimeout) throws Exception {
         this(root, electionTimeout, false);
     }
@@ -105,7 +105,7 @@ final class SlowFollower implements AutoCloseable {
         disk.ready();
     }
 
-    /// As its peers reach it, or as Ratis has it.
+    /// Returns the member's request handler, with our guards or as Ratis alone has it.
     PeerRequests asked(boolean isGuarded) {
         return isGuarded
                 ? new GroupGuards(running.server(), NO_HOOKS)
@@ -142,7 +142,7 @@ final class SlowFollower implements AutoCloseable {
         return request.build();
     }
 
-    /// The same, where the entry says who belongs to the group.
+    /// Like [#entry], for an entry that holds a configuration.
     AppendEntriesRequestProto configuration(
             int leader, long term, long index, RaftConfigurationProto members) {
         var request = entry(leader, term, index).toBuilder();
@@ -168,7 +168,7 @@ final class SlowFollower implements AutoCloseable {
         return running.membership();
     }
 
-    /// One that the test does not play any more.
+    /// Starts a real member in place of one that the test has played so far.
     void startOther(int member) throws Exception {
         group.node(member).start();
     }

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Trap 1, the probe that found Ratis' own linearizable read out: a leader is cut off from its
-/// peers but not from its clients, which read there all the time; a new value is acknowledged
-/// elsewhere.
+/// Strict reads are never stale. A leader is cut off from its peers but not from its clients, which
+/// keep reading there while a new value is acknowledged elsewhere. Ratis' own linearizable read
+/// fails this test.
 ///
-/// The same reads also go to rounds that skip the question for the term. They must be caught, or
-/// the probe proves nothing.
+/// The same reads also go through rounds that do not ask the peers for their term. The test must
+/// catch those as stale, or it proves nothing.
 class StaleReadTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -40,7 +40,7 @@ class StaleReadTest {
 
     private record Read(long askedNanos, LogIndex index) {}
 
-    /// Answers every question for a term with the one that the asker hopes for.
+    /// Peers that always confirm the asker's own term.
     private record YesSayers(ReadIndexRounds.LocalMember local) implements Peers {
 
         @Override

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Traps 10 and 11: a member that cannot start says why, and nothing is left running.
+/// A member that cannot start says why, and leaves nothing running.
 class StartTest {
 
     @TempDir Path root;
@@ -150,9 +150,8 @@ class StartTest {
         }
     }
 
-    /// While a checkpoint is on its way Ratis takes all configurations back for a moment. An
-    /// election in that moment must not find the member in no group: it would say that it was
-    /// removed.
+    /// While a checkpoint is being installed, Ratis briefly drops all configurations. An election
+    /// at that moment must not make the member conclude that it was removed.
     @Test
     void aMemberThatStartedAgain_isInItsGroup_whenConfigurationsAreTakenBack() throws Exception {
         try (var group = LocalGroup.started(root, 3)) {
@@ -185,7 +184,8 @@ class StartTest {
         }
     }
 
-    /// Who is told that this member leads asks the log whether it does.
+    /// A listener that is told that this member leads asks the log to confirm it, so the log must
+    /// be ready.
     @Test
     void aLeader_isAnnounced_onceItsServerHasStarted() throws Exception {
         var group = new AtomicReference<LocalGroup>();
@@ -199,7 +199,7 @@ class StartTest {
                                 Await.until(
                                         "it leads",
                                         () -> node.machine().applied().index().value() >= 0);
-                                // As long as a wrong word of it would take.
+                                // Leaves time for a premature announcement.
                                 Thread.sleep(300);
                                 early.set(node.heard().readyTerm());
                                 return null;

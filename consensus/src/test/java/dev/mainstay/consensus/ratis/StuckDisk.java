@@ -11,7 +11,7 @@ final class StuckDisk {
 
     private final CountDownLatch isReady = new CountDownLatch(1);
 
-    /// The members that `start` starts have this disk.
+    /// Runs `start`, and gives this disk to the members that it starts.
     <T> T under(Callable<T> start) throws Exception {
         CodeInjectionForTesting.put(WORKER, (_, _, _) -> await());
         try {

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Trap 13: a power loss in the middle of a write must not keep a member down, and nothing else may
-/// cut its log. On files that Ratis wrote.
+/// A power loss in the middle of a write must not keep a member down, and nothing else may truncate
+/// its log. The tests use files that Ratis wrote.
 class TornTailTest {
 
     private static final String LAST = "z".repeat(3_000);
@@ -97,8 +97,8 @@ class TornTailTest {
         group.close();
     }
 
-    /// It reaches into what is not written yet then, as if the entry had not come whole. The length
-    /// is two bytes of seven bits, and the highest bit says that another one follows.
+    /// With a wrong length the entry reaches into unwritten space, and looks like a torn write. The
+    /// length is a varint of two bytes.
     @ParameterizedTest
     @ValueSource(ints = {0x40, 0x80})
     void anEntryWhoseLengthHasChanged_keepsTheMemberDown(int changedBit) throws Exception {
@@ -120,7 +120,8 @@ class TornTailTest {
         return at;
     }
 
-    /// After a failed sync the system would take its bytes for synced.
+    /// After a failed sync the kernel treats the pages as clean, so a second sync alone would write
+    /// nothing.
     @Test
     void aGoodLog_isWrittenAgain_beforeItIsSynced() throws Exception {
         TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);

@@ -67,11 +67,11 @@ final class WireCutter implements RaftPort.NetworkFaults {
         }
     }
 
-    /// Returns by throwing, when the connection ends.
+    /// Blocks until the connection ends, and then throws.
     private void lose(Socket over) throws IOException, InterruptedException {
         if (firewall.isSilent()) {
             dead.add(over);
-            // Until the other side gives it up.
+            // Discards all input until the other side closes the connection.
             over.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
         } else {
             var healed = new CountDownLatch(1);

@@ -88,7 +88,7 @@ class WireFormatTest {
         }
     }
 
-    /// Whoever reaches the port can say any length.
+    /// Any caller can announce any length.
     @ParameterizedTest
     @ValueSource(ints = {-1, WireFormat.BYTES_MAX + 1, WireFormat.BYTES_MAX})
     void aLengthWithoutItsBytes_isRefused(int length) {
@@ -97,7 +97,7 @@ class WireFormatTest {
         assertThatThrownBy(() -> message(said)).isInstanceOf(IOException.class);
     }
 
-    /// They would take thirty times their length in memory.
+    /// Empty entries would take thirty times their encoded length in memory.
     @Test
     void entriesThatHoldNothing_areRefused() {
         var nothing = Collections.nCopies(1000, LogEntryProto.getDefaultInstance());
@@ -108,7 +108,7 @@ class WireFormatTest {
                 .hasMessage("no log has such entries");
     }
 
-    /// Only one that is large by itself makes a request so large.
+    /// Only a single large entry makes a request this large.
     @Test
     void manyEntriesInALargeRequest_areRefused() throws IOException {
         var half = LogEntryProto.newBuilder();

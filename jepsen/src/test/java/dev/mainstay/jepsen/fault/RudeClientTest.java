@@ -70,7 +70,7 @@ class RudeClientTest {
     private static final int RUDE_NODE = 0;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /// Less than those who take nothing are given until they are cut off.
+    /// Shorter than the timeout for a client that does not read.
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private static final int IDLE_CONNECTIONS = 1_000;

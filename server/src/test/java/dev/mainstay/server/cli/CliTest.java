@@ -77,7 +77,7 @@ class CliTest {
                 .startsWith("mainstay: cannot read");
     }
 
-    /// It would create another cluster on the day that the volume is not mounted.
+    /// Otherwise the node would create a new cluster whenever its volume is not mounted.
     @Test
     void initIsForTheFirstStartOnly(@TempDir Path folder) throws IOException {
         var config = folder.resolve("n1.conf");

@@ -41,7 +41,7 @@ class JoiningTest {
     private Server server;
     private NodeConfig config;
 
-    /// A node that lists members, when it can prove that its list is the newest.
+    /// A fake node that lists the members only for a linearizable request.
     private static final class Cluster extends ClusterGrpc.ClusterImplBase {
 
         private volatile List<Member> members = List.of(VOTER);

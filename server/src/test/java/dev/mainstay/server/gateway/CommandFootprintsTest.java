@@ -65,7 +65,7 @@ class CommandFootprintsTest {
         assertThat(CommandFootprints.of(new Command.Compact(ID, 1, 5))).isEqualTo(Footprint.FREES);
     }
 
-    /// Else no table could be dropped on a full disk.
+    /// Otherwise no table could be dropped on a full disk.
     @Test
     void ofSqlsRows_thoseOfTablesGrow_andThoseOfTheCatalogDoNot() {
         assertThat(CommandFootprints.of(commit(Keyspace.TABLE))).isEqualTo(Footprint.GROWS);

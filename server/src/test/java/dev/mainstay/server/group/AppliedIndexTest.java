@@ -22,7 +22,7 @@ class AppliedIndexTest {
         assertThat(told).hasValue(2);
     }
 
-    /// A member that fetches a checkpoint may be behind for an hour, under clients that ask again.
+    /// A member that fetches a checkpoint may lag for an hour, while clients time out and retry.
     @Test
     void whoHasGivenUp_takesNoRoom() {
         var told = new AtomicInteger();

@@ -37,17 +37,17 @@ final class Faults {
     private final AtomicBoolean failsToClose = new AtomicBoolean();
     private final AtomicInteger closed = new AtomicInteger();
 
-    /// From now on the disk takes nothing more.
+    /// Makes all later writes fail.
     void failWrites() {
         failsWrites = true;
     }
 
-    /// The next store to be closed cannot write what it still holds.
+    /// Makes the next store that is closed fail to flush.
     void failToClose() {
         failsToClose.set(true);
     }
 
-    /// What is written waits until the latch is open.
+    /// Blocks writes until the latch opens.
     void holdWrites(CountDownLatch until) {
         writeGate = until;
     }

@@ -73,7 +73,7 @@ class GroupStateMachineTest {
         assertThatThrownBy(machine::flush).isInstanceOf(IllegalStateException.class);
     }
 
-    /// As on a full disk, where the next attempt needs its space.
+    /// On a full disk the next attempt needs the space of the failed copy.
     @Test
     void anAdoptionThatFails_leavesNoCopyBehind() throws Exception {
         var image = root.resolve("image");

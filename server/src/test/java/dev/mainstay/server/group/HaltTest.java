@@ -22,7 +22,8 @@ class HaltTest {
     void aLeaderThatCannotApply_acknowledgesNothing_andTheOthersTakeOver() throws Exception {
         try (var members = ThreeMembers.started(root)) {
             var broken = members.awaitLeader();
-            // By then each has announced itself: no other entry is to be the one that fails.
+            // After these puts every member has announced itself, so the next entry is the one that
+            // fails.
             for (var member : members.running()) {
                 clientOf(member).put("key", "before");
             }

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A member that has missed too much gets a checkpoint, while it runs and serves.
 class InstallTest {
 
-    /// Puts that together are smaller than a segment: a larger entry would not begin a new one.
+    /// So many puts together are smaller than a segment. A larger entry would not begin a new
+    /// segment.
     private static final int AT_ONCE = 8;
 
     @TempDir Path root;
@@ -29,7 +30,7 @@ class InstallTest {
                 root, LiveMember.Fittings.USUAL, LocalGroup.Options::smallSegments);
     }
 
-    /// The group goes on without `away`, and forgets the log that it would need.
+    /// Commits without `away`, until the group has purged the entries that `away` needs.
     private static void leaveBehind(ThreeMembers members, LiveMember leader) throws Exception {
         var client = clientOf(leader);
         for (int i = 0; i < 200; i += AT_ONCE) {

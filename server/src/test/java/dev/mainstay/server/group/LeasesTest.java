@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Leases in a group of three: never early, whoever leads.
+/// Leases in a group of three never expire early, whichever member leads.
 class LeasesTest {
 
     private static final AtomicLong LEASES = new AtomicLong(0x1ea5e);
@@ -90,7 +90,7 @@ class LeasesTest {
         long granted = System.nanoTime();
         Await.until("a quarter is over", () -> secondsSince(granted) > 1);
 
-        // The next one leads before the old one has stopped altogether.
+        // The new leader may be elected before `stop` returns, so the time is taken first.
         long stopping = System.nanoTime();
         members.stop(old);
         var next = members.awaitLeaderOtherThan(old);

@@ -137,7 +137,7 @@ class MembersTest {
                     .filteredOn(report -> report.role().equals("replica"))
                     .singleElement()
                     .satisfies(report -> assertThat(report.member().id()).isEqualTo(joiner.id()));
-            // As by a node that starts again with the command that it joined with.
+            // A node sends this request if it restarts with the command that it joined with.
             assertThatThrownBy(() ->
                             follower.gateway().members().change(joiner.member(), null, PATIENCE))
                     .hasMessageContaining("is a member already");
@@ -183,7 +183,7 @@ class MembersTest {
         }
     }
 
-    /// As often as an operator likes: the last time may have broken off half-way.
+    /// An operator may repeat the update, because an earlier one may have been interrupted.
     @Test
     void anUpdateToTheAddressThatAMemberHas_changesNothing() throws Exception {
         try (var members = ThreeMembers.started(root)) {

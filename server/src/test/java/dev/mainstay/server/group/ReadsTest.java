@@ -126,7 +126,7 @@ class ReadsTest {
                         leader.gateway().stalenessMillis()
                                 > Duration.ofNanos(System.nanoTime() - written).toMillis());
 
-        // As old as this, it may lack the write, and it says so.
+        // The former leader's state lacks the write, and the node reports that its state is stale.
         assertThat(clientOf(leader).getLocal(key)).isEqualTo("old");
         assertThat(await(clientOf(leader).sendFresh(Duration.ofMillis(1), MOMENT)))
                 .isInstanceOf(Readiness.NoLeader.class);

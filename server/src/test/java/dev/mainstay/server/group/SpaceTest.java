@@ -103,7 +103,7 @@ class SpaceTest {
             var leader = members.awaitLeader();
             var client = clientOf(leader);
             var gateway = leader.gateway();
-            // The large one is due first.
+            // The lease with the large value expires first.
             client.grant(1, 3);
             client.grant(2, 3);
             client.apply(

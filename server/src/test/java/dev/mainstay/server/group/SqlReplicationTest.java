@@ -78,7 +78,8 @@ class SqlReplicationTest {
     @BeforeAll
     static void start() throws Exception {
         members = ThreeMembers.started(root);
-        // One of them will hold something else than the others, and must not draw it from that.
+        // A test makes one member's data differ. The ids must exist before that, so that none is
+        // derived from the wrong data.
         awaitIds(members);
     }
 
@@ -224,7 +225,7 @@ class SqlReplicationTest {
                 });
     }
 
-    /// Also where its queries were paused before.
+    /// The member also refuses them if its queries were paused before.
     @Test
     void aMemberThatDeviates_refusesQueriesAndConnections_untilItIsWell() throws Exception {
         var wrong = members.followersOf(members.awaitLeader()).getFirst();
@@ -266,7 +267,8 @@ class SqlReplicationTest {
                 .hasMessageContaining("the database system is in recovery mode");
     }
 
-    /// And nobody else has seen it. The old leader says so also if it had to start again.
+    /// No other session has seen the lost commits. The old leader reports them even after a
+    /// restart.
     @Test
     void s2_whatIsLostWithALeader_isTheEndOfWhatItAcknowledged() throws Exception {
         // On a busy machine the leader may be replaced before it has acknowledged anything.
@@ -289,7 +291,8 @@ class SqlReplicationTest {
         awaitNewestFormat(members, old);
         var session = new SessionAsyncCommits();
         var acknowledged = new ArrayList<Long>();
-        // What came before is through: only so many entries are under way at a time.
+        // Only a few entries can be in flight at a time, so this put first lets the earlier ones
+        // commit.
         clientOf(old).put(Client.newKey(), "value");
         members.isolate(old);
         var committing =
@@ -509,7 +512,7 @@ class SqlReplicationTest {
         var follower = members.followersOf(leader).getFirst();
         clientOf(leader).put(Client.newKey(), "value");
         long written = leader.store().position().lsn();
-        // No proof is as young as 0 ms.
+        // No proof of freshness is 0 ms old.
         var error = new Recency(Recency.Mode.BOUNDED, 0, Recency.WhenStale.ERROR, 0);
         var elsewhere = new Recency(Recency.Mode.BOUNDED, 0, Recency.WhenStale.LEADER, 0);
 

@@ -90,7 +90,7 @@ class WritesTest {
         var follower = members.followersOf(leader).getFirst();
         var client = clientOf(follower);
         client.put(key, "before");
-        // The follower can speak to the leader, but does not hear what came of it.
+        // The follower's commands reach the leader, but the leader's responses are lost.
         members.firewall().cut(leader.id(), follower.id());
 
         var answer = client.send(client.newPut(key, "after"), Client.PATIENCE);
@@ -161,7 +161,7 @@ class WritesTest {
         client.put(key, "newest");
 
         for (var member : members.running()) {
-            // Else it may still be the first attempt that this member applies.
+            // Without this wait, the member might apply the first attempt and report no repetition.
             Await.until("applied", () -> "newest".equals(clientOf(member).getLocal(key)));
             var again = clientOf(member).apply(command);
 

@@ -122,7 +122,7 @@ class AuthServiceTest {
         assertThat(error(() -> etcd.put("a", "1"))).isEqualTo("no error");
     }
 
-    /// A service that somebody adds without saying whom it is for.
+    /// Guards against a service that is added without a rule for who may call it.
     @Test
     void aMethodThatIsNotClassified_isRefused() throws Exception {
         var method =
@@ -181,7 +181,7 @@ class AuthServiceTest {
         }
     }
 
-    /// Hands on what comes, or how it ended.
+    /// Queues the responses of a stream, and how it ended.
     private record Answers<T>(BlockingQueue<Object> all) implements StreamObserver<T> {
 
         Answers() {

@@ -37,7 +37,7 @@ class DuplicateKeyCheckTest {
         }
     }
 
-    /// Key by key, as the rule says it.
+    /// Compares the check with a naive one that counts the puts and deletes of each key.
     @Test
     void listsOfSteps_areRefused_whenTheyPutAKeyThatTheyAlsoWriteOtherwise() {
         var random = new SplittableRandom(1);
@@ -69,7 +69,7 @@ class DuplicateKeyCheckTest {
         assertThat(refused).isBetween(5_000, 19_000);
     }
 
-    /// As many as a request holds. Each with each would take minutes, on the event loop.
+    /// A request of the maximum size. Comparing each pair would block the event loop for minutes.
     @Test
     @Timeout(30)
     void manyPutsAndManyDeletes_areCompared() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class EtcdErrorTest {
 
-    /// Clients know errors by these texts; a letter more is another error to them.
+    /// Clients recognize errors by these exact texts.
     private static final Map<String, Integer> KNOWN =
             new TreeMap<>(
                     Map.ofEntries(

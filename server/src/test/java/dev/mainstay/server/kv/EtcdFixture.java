@@ -91,7 +91,8 @@ final class EtcdFixture implements AutoCloseable {
     ManagedChannel connect() {
         return NettyChannelBuilder.forAddress("localhost", server.getPort())
                 .usePlaintext()
-                // Fixed: gRPC's own may grow to 8 MiB, and take an answer that nobody reads.
+                // A fixed window, because gRPC's own may grow to 8 MiB and then buffer a response
+                // that nobody reads.
                 .flowControlWindow(1 << 20)
                 .maxInboundMessageSize(64 << 20)
                 .build();

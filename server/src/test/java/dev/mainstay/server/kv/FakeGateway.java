@@ -45,8 +45,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A group of one, in memory: every command is applied at once by the apply thread, unless the test
-/// said that the next one fares otherwise.
+/// A group of one, in memory. The apply thread applies every command at once, unless the test has
+/// planned another fate for it.
 public final class FakeGateway implements Gateway, Leases, AutoCloseable {
 
     static final MemberId SELF = new MemberId("n1", 0x11);
@@ -79,10 +79,10 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
 
     volatile Readiness readiness = Readiness.READY;
 
-    /// That of the last write or strict read.
+    /// The deadline of the last write or strict read.
     volatile long deadline;
 
-    /// What arrives while a strict read waits.
+    /// Runs while a strict read waits, to simulate writes that arrive meanwhile.
     volatile Runnable catchingUp = () -> {};
 
     final AtomicInteger readIndexes = new AtomicInteger();
@@ -96,14 +96,14 @@ public final class FakeGateway implements Gateway, Leases, AutoCloseable {
 
         record IsLost(ProposalFailure lost) implements Fate {}
 
-        /// Nobody knows the id any more.
+        /// The outcome of the command's id is no longer stored.
         record IsExpired() implements Fate {}
 
         /// An earlier attempt was carried out, and its answer got lost.
         record IsRepeated() implements Fate {}
     }
 
-    /// Whether `call` gives its work between `min` and `max` seconds.
+    /// Asserts that `call` sets a deadline between `min` and `max` seconds away.
     void assertLimit(long min, long max, Supplier<?> call) {
         long before = System.nanoTime();
         var _ = call.get();

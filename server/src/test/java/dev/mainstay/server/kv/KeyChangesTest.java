@@ -36,7 +36,7 @@ class KeyChangesTest {
         }
     }
 
-    /// Thousands of idle observers must not cost a put of another key.
+    /// Thousands of idle observers must not slow down a put of another key.
     @Test
     void whoListensToOneKey_isLeftAloneByOthers() throws Exception {
         var range = KeyRange.only(KvRequests.key(bytes("b")));

@@ -75,7 +75,7 @@ class KvServiceTest {
         assertThat(etcd.get("b").getCount()).isZero();
     }
 
-    /// Else it would be read where everybody's writes are carried out.
+    /// Otherwise the apply thread would read the range from disk, and delay all other writes.
     @Test
     void whatAWriteWalksOver_isReadOnAStorageThread_beforeItIsProposed() {
         etcd.put("a", "1");

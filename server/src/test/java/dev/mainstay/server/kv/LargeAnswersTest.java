@@ -52,7 +52,7 @@ class LargeAnswersTest {
         assertThat(error(() -> ETCD.kv().txn(halves.build()))).isEqualTo(TOO_LARGE);
     }
 
-    /// Less than that, but more than may wait to be sent.
+    /// This range fits into memory, but exceeds the limit for responses that wait to be sent.
     @Test
     void whatFitsNoMessage_isRefusedInTheSameWords() {
         assertThat(error(() -> ETCD.kv().range(range("k", "k4").build()))).isEqualTo(TOO_LARGE);
@@ -80,7 +80,8 @@ class LargeAnswersTest {
         assertThat(keys.getKvsCount()).isEqualTo(KEYS);
     }
 
-    /// Not while other entries wait to be applied, but the answer is the same.
+    /// The range is read after the entry has been applied, so that later entries do not wait, and
+    /// gives the same answer.
     @Test
     void aTransactionThatWrites_findsMuch_asItWasJustThen() {
         var txn = txn().addSuccess(op(put("k00a", "new"))).addSuccess(op(range("k", "k1")));
@@ -98,7 +99,7 @@ class LargeAnswersTest {
         assertThat(ETCD.get("other").getCount()).isEqualTo(1);
     }
 
-    /// Found without effort, but more than may wait to be sent.
+    /// The range is cheap to find, but exceeds the limit for responses that wait to be sent.
     @Test
     void aTransactionThatWrites_isNotCalledRefused_whenItsAnswerIsTooLarge() {
         var txn = txn().addSuccess(op(put("another", "written"))).addSuccess(op(range("k", "k4")));
@@ -117,7 +118,7 @@ class LargeAnswersTest {
         assertThat(ETCD.kv().range(all().setCountOnly(true).build()).getCount()).isEqualTo(KEYS);
     }
 
-    /// Kubernetes cannot ask for fewer.
+    /// Kubernetes does not retry with a smaller limit.
     @Test
     void aPageThatWouldBeTooLarge_isAShorterOne() {
         var keys = new ArrayList<String>();

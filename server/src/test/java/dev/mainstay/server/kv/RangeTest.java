@@ -31,7 +31,7 @@ class RangeTest {
         }
     }
 
-    /// The state machine reads ranges of transactions that write by code of its own.
+    /// The state machine has separate code for the ranges of transactions that write.
     @Test
     void ranges_inWritingTxns_answerTheSame() {
         try (var etcd = new EtcdFixture()) {
@@ -49,8 +49,8 @@ class RangeTest {
         }
     }
 
-    /// A limit does not end the walk, as the keys behind it are counted: entries do not wait for
-    /// that.
+    /// A limit does not end the scan, because the keys beyond it are counted. Later entries must
+    /// not wait for that scan.
     @Test
     void aLargeRangeInAWritingTxn_isReadAfterwards() {
         try (var etcd = new EtcdFixture()) {

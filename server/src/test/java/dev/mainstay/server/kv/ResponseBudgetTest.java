@@ -96,7 +96,7 @@ class ResponseBudgetTest {
         }
     }
 
-    /// Until the answers that were asked for have taken all the room that they may have.
+    /// Waits until the requested responses have used up their budget.
     private static void awaitThatNothingLargeFits(EtcdFixture etcd) {
         var error = "no error";
         for (int asked = 0; asked < 500 && error.equals("no error"); asked++) {
@@ -109,7 +109,7 @@ class ResponseBudgetTest {
         assertThat(error).startsWith("4 ");
     }
 
-    /// It was carried out: told of a timeout, its client would have to ask what became of it.
+    /// The transaction was executed. After a timeout its client would have to ask for the outcome.
     @Test
     void aTransactionWhoseAnswerHasNoRoom_isAnsweredWithoutWhatItFound() throws Exception {
         try (var etcd = new EtcdFixture()) {

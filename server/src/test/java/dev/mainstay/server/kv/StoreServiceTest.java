@@ -63,11 +63,11 @@ class StoreServiceTest {
         gateway.assertLimit(60, 60, () -> within(3_600).read(READ));
     }
 
-    /// It used to end the node, and the client went on to the next one.
+    /// A reused id must not crash the node: the client would then crash the next node too.
     @Test
     void anIdThatAnotherTransactionHad_isRefused() {
         var _ = within(30).commit(commit());
-        // It holds now, and did not when the first was carried out.
+        // This comparison is true now, but was false when the first transaction was executed.
         var isThere =
                 Requests.compare("a", Compare.CompareTarget.CREATE, Compare.CompareResult.GREATER);
         var other = commit().toBuilder();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Nothing here connects.
+/// These tests open no connection.
 class ServerAddressTest {
     private static final ServerAddress SOURCE =
             ServerAddress.ofSource("postgresql://ann:it%27s%5Csecret@127.0.0.1/shop");

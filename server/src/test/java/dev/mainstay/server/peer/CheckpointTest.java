@@ -212,7 +212,7 @@ class CheckpointTest {
                         : answer;
     }
 
-    /// Once, after two chunks of it.
+    /// Breaks the stream once, after two chunks of the largest file.
     private UnaryOperator<Object> breakInTheLargestFile() {
         var largest = new AtomicReference<>("");
         var chunks = new AtomicInteger();
@@ -379,7 +379,8 @@ class CheckpointTest {
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND));
     }
 
-    /// The sender's disk has rotted: its files' checksums are those of rotten bytes.
+    /// The files were corrupted on the sender's disk, so the checksums of the transfer match the
+    /// corrupt bytes.
     @Test
     void aCheckpointThatWasDamagedBeforeItWasSent_isRefused_andEndsNobody() throws Exception {
         fetch();

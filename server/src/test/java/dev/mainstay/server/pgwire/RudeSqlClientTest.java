@@ -115,7 +115,7 @@ class RudeSqlClientTest {
                 .containsAnyOf("Row(", "Error(42", "Error(22003 ", "Error(54001 ");
     }
 
-    /// Valid ones with bytes that were changed or cut off.
+    /// Sends valid messages whose bytes were changed or cut off.
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void changedMessages_endWithAnErrorOrTheConnection(int seed) throws IOException {
@@ -157,7 +157,7 @@ class RudeSqlClientTest {
         }
     }
 
-    /// There are more of them than processors.
+    /// Runs more such statements than there are processors.
     @Test
     void statementsThatComputeForever_holdUpNobody() throws IOException {
         var busy = new ArrayList<Socket>();
@@ -250,7 +250,8 @@ class RudeSqlClientTest {
         }
     }
 
-    /// What the server says to the first so many bytes, until it closes.
+    /// Sends the first `length` bytes, and returns what the server sends until it closes the
+    /// connection.
     private static String exchange(byte[] bytes, int length) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.setSoTimeout(60_000);
@@ -260,7 +261,7 @@ class RudeSqlClientTest {
         } catch (SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            // It closed before it had read all.
+            // The server closed the connection before it had read everything.
             return "";
         }
     }

@@ -81,7 +81,7 @@ class TlsTest {
                 .hasMessageContaining("none of our authorities signed");
     }
 
-    /// As after a restore, or once an old authority counts for nothing.
+    /// Such lists remain after a restore, or after an old certificate authority was retired.
     @Test
     void listsOfAnotherAuthority_inTheOwnFolder_stopNothing() throws IOException {
         var before = new OwnAuthority(folder.resolve("before"));

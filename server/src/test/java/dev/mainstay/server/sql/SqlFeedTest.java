@@ -30,7 +30,7 @@ class SqlFeedTest {
 
     private final MemoryReplica replica = new MemoryReplica();
 
-    /// Only reads.
+    /// The port of a node that only serves reads.
     private PgPort first;
 
     private PgPort second;

@@ -35,7 +35,8 @@ class StandbyTest {
     void open() throws IOException, SQLException {
         server = DevServer.open(0, replica);
         try (var first = connect()) {
-            // These sessions become a standby's when the node does; DemotionTest has the default.
+            // With this setting, sessions become read-only when their node is demoted. DemotionTest
+            // tests the default.
             Clients.answer(first, "ALTER SYSTEM SET ha.on_demote = keep");
         }
         session = connect();
@@ -431,7 +432,7 @@ class StandbyTest {
         }
     }
 
-    /// Words and answers are those of PostgreSQL 19, but on the leader without a mode.
+    /// The syntax and the answers are those of PostgreSQL 19, except on the leader without a mode.
     @Test
     void waitsForPositions() throws SQLException {
         answer("CREATE TABLE t (a int)");

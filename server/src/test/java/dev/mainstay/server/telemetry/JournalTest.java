@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/// The journal goes where nobody reads it, as to a disk that hangs.
+/// Writes the journal to a pipe that nobody reads, which simulates a hanging disk.
 class JournalTest {
 
     private static final int CODE = 7;

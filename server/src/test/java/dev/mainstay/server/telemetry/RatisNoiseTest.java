@@ -39,7 +39,7 @@ class RatisNoiseTest {
     void aNodeThatStops_andTakesNoEntries_isNoise_andOneThatFailsOtherwise_isNot()
             throws ReflectiveOperationException {
         var form = "{}: Failed appendEntries* {}";
-        // By its name, as the filter knows it: the server has Ratis only by way of the log.
+        // The filter knows the exception by its name, because the server does not import Ratis.
         var notReady =
                 Class.forName("org.apache.ratis.protocol.exceptions.ServerNotReadyException")
                         .getConstructor(String.class)

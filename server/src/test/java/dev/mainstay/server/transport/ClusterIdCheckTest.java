@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterIdCheckTest {
 
-    /// As unsigned numbers are written: the upper half of all ids is negative in Java.
+    /// Ids are written as unsigned numbers, and the upper half of them is negative in Java.
     private static final long CLUSTER = -2;
 
     private static final String CLUSTER_TEXT = "18446744073709551614";

@@ -27,7 +27,7 @@ class RaftTlsTest {
 
     @TempDir static Path folder;
 
-    /// Each takes a second to make.
+    /// The certificates are shared by the tests, because each takes a second to create.
     private static Tls.Pems called;
 
     private static Tls.Pems caller;
@@ -59,7 +59,7 @@ class RaftTlsTest {
                         try {
                             caller.secureOutgoing(from, CALLED, "127.0.0.1").out().write('R');
                         } catch (IOException _) {
-                            // The other side says why.
+                            // The other side reports the reason.
                         }
                     });
             try {

@@ -23,7 +23,8 @@ class KeyDraftsTest {
         return new Version(revision, 1, revision, 0, new byte[bytes]);
     }
 
-    /// A refused transaction may look at more than there is memory; an entry has many.
+    /// A refused transaction may read more than fits into memory, and an entry holds many
+    /// transactions.
     @Test
     void whatWasOnlyLookedAt_isNotKept_andWhatWasWrittenIs() {
         var store = new MemoryByteStore();

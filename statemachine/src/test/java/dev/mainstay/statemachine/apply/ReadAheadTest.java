@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What an entry reads from a slow disk is read side by side before it is applied.
+/// The keys that an entry needs from a slow disk are read in parallel before the entry is applied.
 class ReadAheadTest {
 
     private final MemoryByteStore store = new MemoryByteStore();
@@ -40,7 +40,7 @@ class ReadAheadTest {
     private StateMetadata metadata = StateMetadata.EMPTY;
     private long ids;
 
-    /// Has only keys with an `m` in memory, and knows what it was asked for.
+    /// A store that has only keys with an `m` in memory, and records the keys that are read ahead.
     private record SlowDisk(MemoryByteStore store, Set<String> ahead) implements ByteReader {
 
         @Override
@@ -169,7 +169,7 @@ class ReadAheadTest {
                 new Command.GrantLease(id(), 1, 7, 10),
                 new Command.GrantLease(id(), 1, 8, 10),
                 txn(List.of(), put("ka", 7), put("kb", 7), put("kc", 8), put("kd", 0)));
-        // As after a start: it remembers nothing.
+        // A new transition has empty caches, as after a restart.
         transition = new Transition(new SlowDisk(store, ahead));
         ahead.clear();
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The log format: these bytes lie in logs and may never read differently.
+/// These bytes are stored in logs, so their meaning must never change.
 class CommandCodecTest {
 
     private static final TxnId BY_NODE = new TxnId(0, (7L << TxnId.COUNTER_BITS) + 5);
@@ -90,7 +90,8 @@ class CommandCodecTest {
         }
     }
 
-    /// What is accepted has one form only; what is not says so; nothing else may happen.
+    /// Damaged bytes are either reported as malformed, or are the canonical encoding of another
+    /// command.
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
     void damagedBytes_areMalformed_orAnotherCommandInItsOnlyForm(long seed) {

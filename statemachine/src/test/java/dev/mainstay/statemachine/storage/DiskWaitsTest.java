@@ -20,7 +20,8 @@ class DiskWaitsTest {
         }
     }
 
-    /// A thread that has to wait for a processor now and then does not wait for the disk.
+    /// An occasional slow read is a wait for a processor, and must not count as a wait for the
+    /// disk.
     @Test
     void seldomWaits_areNone() {
         for (int i = 0; i < 1_000; i++) {

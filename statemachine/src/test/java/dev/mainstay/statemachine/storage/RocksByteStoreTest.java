@@ -65,7 +65,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
     @Test
     void sizeOf_tellsFullRangesFromEmptyOnes() {
         fillWithNoise(store, 100);
-        // Of what is still in memory it takes samples.
+        // The size of data in memory is only estimated from samples.
         store.flush();
 
         assertThat(store.sizeOf(ColumnFamily.CURRENT, bytes("key"), bytes("kez")))
@@ -112,7 +112,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         assertThat(peeked("b")).isEqualTo("2");
     }
 
-    /// What others read again and again stays in the cache.
+    /// A large count must not evict the blocks that other readers use often.
     @Test
     void count_ofALargeRange_doesNotFillTheCache() throws IOException {
         fillWithNoise(store, 6_000);
@@ -258,7 +258,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         }
     }
 
-    /// RocksDB's own answer comes too early then.
+    /// RocksDB's own flush returns too early if another flush is running.
     @Test
     void aFlush_isOverWhenAllIsOnDisk_alsoIfAnotherWasRunning() {
         for (int i = 0; i < 20; i++) {
@@ -349,7 +349,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         }
     }
 
-    /// Otherwise that waits for more flushes.
+    /// With enough space, the compaction would wait for more flushes.
     @Test
     void whileSpaceIsShort_whatIsDeletedGivesItBack_afterAFlush() {
         fillWithNoise(store, 2_000);
@@ -368,8 +368,8 @@ final class RocksByteStoreTest extends ByteStoreContract {
         Await.until(() -> store.gauges().getOrDefault("bytes_on_disk", 0L) < 100_000);
     }
 
-    /// A merge writes anew what it merges, before it deletes anything. On a disk without room for
-    /// that it would fail, and the store with it.
+    /// A compaction writes its output before it deletes its input. On a disk without room for that
+    /// it would fail, and the store with it.
     @Test
     void whatFindsNoRoom_isMergedOnceThereIsSome() {
         store.setCompactionSpace(1_000_000);
@@ -392,7 +392,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
     private static Map<Path, Long> sizes(Path directory) throws IOException {
         var sizes = new TreeMap<Path, Long>();
         for (var file : files(directory, "")) {
-            // 0 for one that has just gone.
+            // The length of a file that has just been deleted is 0.
             sizes.put(file, file.toFile().length());
         }
         return sizes;

@@ -54,7 +54,7 @@ final class RocksCrashTest {
                 last = number(lines.readLine());
             }
             spin(random.nextInt(20_000_000));
-            // Not the process's own method, which also closes the stream that is read below.
+            // `Process.destroyForcibly` would also close the stream that is read below.
             process.toHandle().destroyForcibly();
             process.waitFor();
             for (var line = lines.readLine(); line != null; line = lines.readLine()) {

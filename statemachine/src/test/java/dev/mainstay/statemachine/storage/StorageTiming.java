@@ -54,7 +54,7 @@ final class StorageTiming {
     }
 
     private void compacted(Path directory) throws RocksDBException {
-        // Opened again: all from files.
+        // After reopening, all reads come from files.
         try (var store = RocksByteStore.open(directory.resolve("read"), RocksSettings.DEFAULT)) {
             reads("file, reopened", store);
         }
@@ -108,8 +108,8 @@ final class StorageTiming {
         }
     }
 
-    /// Both ways in turn, into one database, in short rounds whose median counts: others use the
-    /// machine too.
+    /// Alternates both ways on one database, and takes the median of short rounds, because the
+    /// machine is shared.
     private void puts(Path directory, int size) throws RocksDBException {
         var database = RocksDatabase.open(directory, settings(), false, () -> {});
         var own = new double[101];
@@ -160,7 +160,8 @@ final class StorageTiming {
         return new RocksSettings(256 << 20, 128 << 20, 64 << 20, 512, 2);
     }
 
-    /// As a store writes: anywhere in two families, at the end of the others.
+    /// Returns a key as the store writes them: random in two column families, ascending in the
+    /// others.
     private byte[] writtenKey(int i) {
         return key("key", i % 4 < 2 ? random.nextInt(KEYS) : sequence++);
     }

@@ -111,7 +111,7 @@ class LocalClusterTest {
         assertThat(cluster.node(1).isRunning()).isTrue();
     }
 
-    /// As after a replacement of n2 that was cut off: it runs, and is no member yet.
+    /// Simulates an interrupted replacement of n2: the node runs, but is not a member yet.
     @Test
     void aNodeThatTakesNoPart_doesNotReplaceAVoter() throws CommandFailure {
         var members = Set.of("n0", "n1");

@@ -244,7 +244,8 @@ class JsonGatewayTest {
                 .startsWith("HTTP/1.1 413 ");
     }
 
-    /// More than the buffers of a socket hold: it reads only when it has sent all.
+    /// The body exceeds the socket's buffers, and the client reads only after it has sent
+    /// everything.
     @Test
     void aClientThatSendsARefusedBodyWhole_hearsWhy() throws IOException {
         var head = "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 30000000\r\n\r\n";
@@ -359,7 +360,8 @@ class JsonGatewayTest {
         }
     }
 
-    /// More than the socket's buffers take: its end would wait for a client that does not read.
+    /// The stream exceeds the socket's buffers, so an orderly end would wait for a client that does
+    /// not read.
     @Test
     void aStreamThatIsNotRead_isCutOff_whenItsMemoryIsNeeded() throws IOException {
         var event = WatchResponse.newBuilder().setCancelReason("x".repeat(32 << 20)).build();

@@ -37,7 +37,7 @@ final class JsonRig {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /// @param patience with a connection that does not say what it is
+    /// @param patience how long the server waits for a connection's first bytes
     JsonRig(Duration patience) {
         var name = "json-" + NAMES.incrementAndGet();
         services = InProcessChannelBuilder.forName(name).directExecutor().build();

@@ -31,7 +31,7 @@ class PortUnificationTest {
         rig = new JsonRig(Duration.ofMillis(500));
     }
 
-    /// Nothing, a part of either protocol's beginning: all wait in vain for the rest.
+    /// The client sends nothing, or only a prefix of either protocol's first bytes.
     @ParameterizedTest(name = "\"{0}\"")
     @ValueSource(strings = {"", "P", "PRI * HTTP/2.0\r\n", "POS", "GET"})
     void aConnectionThatDoesNotSayWhatItIs_isClosed(String bytes) throws Exception {
@@ -64,7 +64,7 @@ class PortUnificationTest {
                 var other = rig.connect()) {
             wire.sendRaw(GET);
             wire.readUntil(VERSION);
-            // The other one's patience ends while this one rests.
+            // The silent connection times out while the first connection is idle.
             assertThat(other.readToEnd()).isEmpty();
             wire.sendRaw(GET);
             wire.readUntil(VERSION);

@@ -14,7 +14,7 @@ final class FakeWire extends ServerCallStreamObserver<WatchResponse> {
     @Nullable Throwable error;
     private boolean isReady;
 
-    /// The client takes what was given; the sender must be told.
+    /// Lets the client read the pending response, and notifies the sender.
     void read() {
         isReady = true;
     }

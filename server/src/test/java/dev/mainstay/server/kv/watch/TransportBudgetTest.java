@@ -40,7 +40,7 @@ class TransportBudgetTest {
 
     private TransportBudget budget = room(Duration.ofHours(1));
 
-    /// For two large responses and many small ones.
+    /// Returns a budget for two large responses and many small ones.
     private TransportBudget room(Duration patience) {
         return new TransportBudget(2 * LARGE * 4 / 3, patience, eventLoop);
     }
@@ -57,7 +57,7 @@ class TransportBudgetTest {
         clients.forEach(Client::reads);
         assertThat(given(clients)).containsExactly(1, 1, 0, 0, 0);
 
-        // More for one that waits, which does not lose its place.
+        // A waiting client keeps its place in the queue when it gets a further event.
         clients.get(2).hears(LARGE);
         clients.get(0).reads();
         assertThat(given(clients)).containsExactly(1, 1, 1, 0, 0);

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The dispatcher without its thread: this one takes its place.
+/// Runs the dispatcher on the test's thread.
 class WatchDispatcherTest {
 
     private static final Key KEY = Keyspace.kv(new byte[] {'a'});
@@ -38,7 +38,7 @@ class WatchDispatcherTest {
         }
     }
 
-    /// Told earlier, it would be turned away again, without end.
+    /// If the watcher were woken earlier, its events would be refused again, in an endless loop.
     @Test
     void whoHadNoRoom_hearsOfSome_whenItIsEnough() {
         try (var gateway = new TestGateway(new MemoryFeed())) {

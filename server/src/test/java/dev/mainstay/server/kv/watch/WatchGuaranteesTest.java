@@ -88,7 +88,7 @@ class WatchGuaranteesTest {
         quick.awaitResponse(0);
         slow.read(1);
         slow.awaitResponse(0);
-        // Twenty times what the slow stream may hold back.
+        // Twenty times as much as the slow stream may buffer.
         var value = "v".repeat(1_000);
         for (int i = 0; i < 1_280; i++) {
             feed.write(put("a", value));

@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A watch service over some feed, and a way to it.
+/// A watch service over a given feed, and a channel to it.
 final class WatchRig implements AutoCloseable {
 
     private static final AtomicInteger NAMES = new AtomicInteger();

@@ -34,7 +34,7 @@ class GatewayStoreTest {
         return gateway;
     }
 
-    /// Its statements would wait for a day.
+    /// Returns a store whose statements would wait for a day.
     private GatewayStore replica(StandingGateway gateway) throws IOException {
         var link =
                 new LeaderLink(
