@@ -108,10 +108,6 @@ public interface ReplicatedLog extends AutoCloseable {
         return LeadershipOffer.NONE;
     }
 
-    /// Returns `member`'s match index, or [LogIndex#NONE] if this member does not lead or does not
-    /// know it.
-    LogIndex matchIndex(MemberId member);
-
     /// Returns the thread that sends this leader's log to `member`, or null if this member does not
     /// lead.
     default @Nullable ReplicationThread replicationThread(MemberId member) {
@@ -155,9 +151,6 @@ public interface ReplicatedLog extends AutoCloseable {
     default Map<String, Double> gauges() {
         return Map.of();
     }
-
-    /// Makes the state durable now and lets the log be purged up to it. Blocking.
-    void checkpoint() throws LogOperationException, InterruptedException;
 
     /// Applies what is committed and stops the member. Blocks.
     @Override

@@ -279,7 +279,8 @@ public final class RatisLog implements ReplicatedLog {
         return server == null ? Membership.NONE : server.membership();
     }
 
-    @Override
+    /// Returns `member`'s match index, or [LogIndex#NONE] if this member does not lead or does not
+    /// know it.
     public LogIndex matchIndex(MemberId member) {
         var server = lifecycle.current();
         if (server == null || !server.division().getInfo().isLeader()) {
@@ -328,7 +329,7 @@ public final class RatisLog implements ReplicatedLog {
         changes.changeReplicas(lifecycle.running(), add, promote, timeout);
     }
 
-    @Override
+    /// Makes the state durable now and lets the log be purged up to it. Blocking.
     public void checkpoint() throws LogOperationException, InterruptedException {
         checkpoints.take();
     }

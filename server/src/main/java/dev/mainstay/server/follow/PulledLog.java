@@ -373,11 +373,6 @@ public final class PulledLog implements ReplicatedLog {
     }
 
     @Override
-    public LogIndex matchIndex(MemberId member) {
-        return LogIndex.NONE;
-    }
-
-    @Override
     public void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException {
         throw notLeader();
@@ -405,11 +400,6 @@ public final class PulledLog implements ReplicatedLog {
                         Kind.FAILED,
                         "this is a standby cluster: mainstay site promote makes it a primary")
                 : new LogOperationException(Kind.NOT_LEADER, "this member does not lead");
-    }
-
-    @Override
-    public void checkpoint() {
-        replayer.flush();
     }
 
     @Override

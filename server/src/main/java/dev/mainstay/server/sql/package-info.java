@@ -1,5 +1,5 @@
-/// Runs SQL on a node. [SqlServer] connects the engine to the gateway and to the PostgreSQL port,
-/// and runs the leader's background work for tables.
+/// Runs SQL on a node. [SqlServer] connects the engine to the gateway and to the PostgreSQL port.
+/// [SqlUpkeep] runs the background work, and [MemberRequestHandler] answers the other members.
 @NullMarked
 package dev.mainstay.server.sql;
 
