@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -19,20 +15,14 @@ class AsOfTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     /// Returns the answer without the tags of SELECT and SET.

@@ -3,12 +3,8 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.maintenance.AutoAnalyze;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.table.RowSampler;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Isolation;
@@ -40,17 +36,15 @@ class AutoAnalyzeTest {
 
         private final TextClient client = new TextClient();
         private final TransactionManager transactions;
-        private final Sessions sessions;
+        private final MemoryServer server;
         private final Session session;
         private final AutoAnalyze analyze;
 
         Node(MemoryReplica replica, int number) {
             transactions = replica.newTransactionManager();
-            var engine = new SqlEngine(transactions, new OneNodeCluster());
-            var catalogs = new CatalogStore();
-            sessions = new Sessions(transactions, catalogs, engine, number, 10);
-            session = sessions.open(new Login("postgres", true, "postgres"), client);
-            analyze = engine.autoAnalyze(sessions, catalogs);
+            server = MemoryServer.over(transactions).node(number).start();
+            session = server.open(client);
+            analyze = server.engine().autoAnalyze(server.sessions(), server.catalogs());
             client.ask(session, "set ha.route = leader");
         }
 
@@ -73,7 +67,7 @@ class AutoAnalyzeTest {
     void close() {
         for (var node : List.of(leader, follower)) {
             node.session.close();
-            node.sessions.close();
+            node.server.close();
         }
     }
 
@@ -122,7 +116,7 @@ class AutoAnalyzeTest {
         leader.ask("create table damaged as select generate_series(1, 100)::text i");
         leader.ask("create table t as select generate_series(1, 100) i");
         var damaged =
-                leader.sessions.currentCatalog().relations().stream()
+                leader.server.sessions().currentCatalog().relations().stream()
                         .filter(table -> table.name().equals("damaged"))
                         .findFirst()
                         .orElseThrow();
@@ -148,14 +142,15 @@ class AutoAnalyzeTest {
         follower.ask("begin isolation level serializable; lock t; table t");
         leader.analyze.run((_, _) -> {});
         follower.ask("insert into t values (0); analyze t; drop table t; commit");
-        assertThat(leader.sessions.currentCatalog().objects(CatalogPrefix.STATISTICS)).isEmpty();
+        assertThat(leader.server.sessions().currentCatalog().objects(CatalogPrefix.STATISTICS))
+                .isEmpty();
     }
 
     @Test
     void aFewProbes_estimateALargerTable_withUnevenKeys() {
         leader.ask("create table t (k bigint primary key, half int, owner int)");
         leader.ask("insert into t select i * i, i / 4000, i / 4 from generate_series(0, 7999) i");
-        var catalog = leader.sessions.currentCatalog();
+        var catalog = leader.server.sessions().currentCatalog();
         var table = Objects.requireNonNull(catalog.relation(BuiltInObjects.PUBLIC, "t"));
         try (var view = first.open()) {
             var found =

@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,21 +17,20 @@ class BulkLoadTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TextClient client = new TextClient();
-    private Sessions sessions;
+    private MemoryServer server;
     private Session session;
 
     @BeforeEach
     void connect() {
         var transactions = replica.newTransactionManager(32 << 10);
-        var engine = new SqlEngine(transactions, new OneNodeCluster());
-        sessions = new Sessions(transactions, new CatalogStore(), engine, 0, 10);
-        session = sessions.open(new Login("postgres", true, "postgres"), client);
+        server = new MemoryServer(transactions);
+        session = server.open(client);
     }
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {

@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -25,17 +21,14 @@ import org.junit.jupiter.api.Test;
 /// Catalogs as an earlier build could leave them.
 class CatalogRepairTest {
     private final TransactionManager transactions = MemoryReplica.standalone();
-    private final CatalogStore store = new CatalogStore();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions, store, new SqlEngine(transactions, new OneNodeCluster()), 0, 10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {
@@ -50,7 +43,7 @@ class CatalogRepairTest {
     private void edit(Consumer<CatalogEditor> change) {
         var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
-        var catalog = new SessionCatalog(store);
+        var catalog = new SessionCatalog(server.catalogs());
         var before = catalog.snapshot(transaction);
         change.accept(new CatalogEditor(transactions, transaction, catalog, before));
         transactions.commit(transaction);
@@ -77,7 +70,7 @@ alter role all set work_mem = '8MB'
         long before = transactions.store().lsn();
 
         assertThat(made).doesNotContain("!");
-        assertThat(SqlEngine.repair(transactions, store)).isEmpty();
+        assertThat(SqlEngine.repair(transactions, server.catalogs())).isEmpty();
         assertThat(transactions.store().lsn()).isEqualTo(before);
     }
 
@@ -89,7 +82,7 @@ alter role all set work_mem = '8MB'
         dropAlone(catalog -> catalog.role("clerk"));
         ask("create schema app");
 
-        assertThat(SqlEngine.repair(transactions, store)).hasSize(2);
+        assertThat(SqlEngine.repair(transactions, server.catalogs())).hasSize(2);
 
         var schema =
                 ask("select schemaname from pg_tables where tableowner like 'lost_role_%'")
@@ -99,7 +92,7 @@ alter role all set work_mem = '8MB'
         assertThat(ask("insert into " + schema + ".t (v) values ('a') returning id"))
                 .startsWith("1\n");
         assertThat(ask("table " + schema + ".v")).startsWith("a\n");
-        assertThat(SqlEngine.repair(transactions, store)).isEmpty();
+        assertThat(SqlEngine.repair(transactions, server.catalogs())).isEmpty();
     }
 
     @Test
@@ -111,12 +104,12 @@ alter role all set work_mem = '8MB'
                         .findFirst()
                         .orElse(null));
 
-        assertThat(SqlEngine.repair(transactions, store))
+        assertThat(SqlEngine.repair(transactions, server.catalogs()))
                 .singleElement()
                 .asString()
                 .startsWith("relation \"t\" refers to");
         assertThat(ask("drop table t")).isEqualTo("DROP TABLE\n");
-        assertThat(SqlEngine.repair(transactions, store)).isEmpty();
+        assertThat(SqlEngine.repair(transactions, server.catalogs())).isEmpty();
     }
 
     @Test

@@ -2,11 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -19,24 +16,18 @@ class ChangesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final Session session = open(client, "postgres");
 
     private Session open(TextClient to, String user) {
-        return sessions.open(new Login(user, user.equals("postgres"), "postgres"), to);
+        return server.sessions().open(new Login(user, user.equals("postgres"), "postgres"), to);
     }
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.CatalogEditor;
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.SessionCatalog;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -24,17 +21,14 @@ import org.junit.jupiter.api.Test;
 class CollationsTest {
 
     private final TransactionManager transactions = MemoryReplica.standalone();
-    private final CatalogStore store = new CatalogStore();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions, store, new SqlEngine(transactions, new OneNodeCluster()), 0, 10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private Session session = server.open(client);
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {
@@ -43,7 +37,7 @@ class CollationsTest {
 
     private void connect(String database) {
         session.close();
-        session = sessions.open(new Login("postgres", true, database), client);
+        session = server.sessions().open(new Login("postgres", true, database), client);
     }
 
     private void createEnglishDatabase() {
@@ -143,7 +137,7 @@ class CollationsTest {
         var version = Collator.of(Collator.Kind.ICU, "en", true).version();
         var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
-        var catalog = new SessionCatalog(store);
+        var catalog = new SessionCatalog(server.catalogs());
         var before = catalog.snapshot(transaction);
         var table =
                 before.relations().stream()

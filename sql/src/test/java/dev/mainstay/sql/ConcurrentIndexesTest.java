@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,18 +44,17 @@ class ConcurrentIndexesTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final List<Sessions> nodes = List.of(node(first, 0), node(second, 1));
+    private final List<MemoryServer> nodes = List.of(node(first, 0), node(second, 1));
     private final List<Session> open = new ArrayList<>();
 
-    private static Sessions node(MemoryReplica replica, int number) {
+    private static MemoryServer node(MemoryReplica replica, int number) {
         var transactions = replica.newTransactionManager();
-        var engine = new SqlEngine(transactions, new OneNodeCluster());
-        return new Sessions(transactions, new CatalogStore(), engine, number, 10);
+        return MemoryServer.over(transactions).node(number).start();
     }
 
     private Client connect(int node) {
         var client = new TextClient();
-        var session = nodes.get(node).open(new Login("postgres", true, "postgres"), client);
+        var session = nodes.get(node).open(client);
         open.add(session);
         client.ask(session, "set ha.route = leader");
         return text -> client.ask(session, text);
@@ -68,7 +63,7 @@ class ConcurrentIndexesTest {
     @AfterEach
     void close() {
         open.forEach(Session::close);
-        nodes.forEach(Sessions::close);
+        nodes.forEach(MemoryServer::close);
     }
 
     @Test

@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,22 +110,17 @@ class ConstraintsUnderFaultsTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final List<Sessions> nodes = List.of(sessions(first, 0), sessions(second, 1));
+    private final List<MemoryServer> nodes = List.of(server(first, 0), server(second, 1));
     private final Speaker here = new Speaker(0);
     private final Speaker there = new Speaker(1);
 
-    private static Sessions sessions(
+    private static MemoryServer server(
             MemoryReplica replica,
             int node) { // As after a failure, a new leader does not wait for the locks of the
         // other node.
         replica.setSilent();
         var transactions = replica.newTransactionManager();
-        return new Sessions(
-                transactions,
-                new CatalogStore(),
-                new SqlEngine(transactions, new OneNodeCluster()),
-                node,
-                10);
+        return MemoryServer.over(transactions).node(node).start();
     }
 
     @BeforeEach
@@ -141,7 +132,7 @@ class ConstraintsUnderFaultsTest {
     void close() {
         here.close();
         there.close();
-        nodes.forEach(Sessions::close);
+        nodes.forEach(MemoryServer::close);
     }
 
     private synchronized void changeLeader() {
@@ -308,7 +299,7 @@ class ConstraintsUnderFaultsTest {
         private final Session session;
 
         private Speaker(int node) {
-            session = nodes.get(node).open(new Login("postgres", true, "postgres"), client);
+            session = nodes.get(node).open(client);
             ask("set ha.route = leader");
         }
 

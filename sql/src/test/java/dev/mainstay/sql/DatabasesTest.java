@@ -3,13 +3,10 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionStartup;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -27,24 +24,22 @@ class DatabasesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final SqlEngine engine = new SqlEngine(transactions, new OneNodeCluster());
-    private final CatalogStore catalogs = new CatalogStore();
-    private final Sessions sessions = new Sessions(transactions, catalogs, engine, 0, 10);
+    private final MemoryServer server = new MemoryServer(transactions);
 
     /// A second node, whose sessions the first does not see, like a member that does not answer.
-    private final Sessions silent = new Sessions(transactions, new CatalogStore(), engine, 1, 10);
+    private final MemoryServer silent = MemoryServer.over(transactions).node(1).start();
 
     private final TextClient client = new TextClient();
     private final List<Session> open = new ArrayList<>();
     private final Session postgres = connect("postgres");
 
     private Session connect(String name) {
-        return connect(sessions, name, "postgres");
+        return connect(server, name, "postgres");
     }
 
-    private Session connect(Sessions node, String name, String user) {
-        var role = Objects.requireNonNull(node.currentCatalog().role(user));
-        var session = node.open(new Login(user, role.isSuperuser(), name), client);
+    private Session connect(MemoryServer node, String name, String user) {
+        var role = Objects.requireNonNull(node.sessions().currentCatalog().role(user));
+        var session = node.sessions().open(new Login(user, role.isSuperuser(), name), client);
         open.add(session);
         new SessionStartup(session).begin(role, Map.of());
         return session;
@@ -90,7 +85,7 @@ class DatabasesTest {
     @AfterEach
     void close() {
         open.forEach(Session::close);
-        sessions.close();
+        server.close();
         silent.close();
     }
 
@@ -188,7 +183,8 @@ class DatabasesTest {
 
         ask(b, "insert into t select generate_series(1, 100); notify c");
         ask(a, "drop table t");
-        engine.autoAnalyze(sessions, catalogs)
+        server.engine()
+                .autoAnalyze(server.sessions(), server.catalogs())
                 .run((_, e) -> {
                     throw e;
                 });
@@ -241,13 +237,13 @@ class DatabasesTest {
         ask(postgres, "create role ann login; create role bob login");
         ask(postgres, "create database a owner ann connection limit 1");
         ask(postgres, "alter database a set work_mem = '7MB'");
-        var ann = connect(sessions, "a", "ann");
+        var ann = connect(server, "a", "ann");
 
         ask(ann, "create table t (); revoke connect on database a from public");
 
         assertThat(ask(ann, "show work_mem")).isEqualTo("7MB");
-        assertThatThrownBy(() -> connect(sessions, "a", "bob")).hasMessageContaining("permission");
-        assertThatThrownBy(() -> connect(sessions, "a", "ann")).hasMessageContaining("too many");
+        assertThatThrownBy(() -> connect(server, "a", "bob")).hasMessageContaining("permission");
+        assertThatThrownBy(() -> connect(server, "a", "ann")).hasMessageContaining("too many");
         ask(postgres, "alter database a owner to bob");
         assertThat(client.ask(ann, "create table u ()")).startsWith("! 42501");
         assertThat(client.ask(postgres, "drop role ann")).startsWith("! 2BP01");
@@ -256,13 +252,13 @@ class DatabasesTest {
     @Test
     void theOwnersSettings_doNotReachTheNodesOwnSessions() {
         ask(postgres, "create role ann login; alter database postgres owner to ann");
-        var ann = connect(sessions, "postgres", "ann");
+        var ann = connect(server, "postgres", "ann");
         ask(ann, "create view pg_class as select 'of ann' relname");
         ask(ann, "alter database postgres set search_path = public, pg_catalog");
         ask(ann, "alter database postgres set default_transaction_read_only = on");
 
         var answers = new TextClient();
-        try (var internal = new InternalSession(sessions, answers, Map.of())) {
+        try (var internal = new InternalSession(server.sessions(), answers, Map.of())) {
             internal.query("select count(*) from pg_class where relname = 'of ann'");
             internal.query("create role bob");
         }
@@ -274,7 +270,7 @@ class DatabasesTest {
     void aStoredSessionUser_isIgnored() {
         ask(postgres, "create role ann login; create role bob");
         ask(postgres, "alter database postgres set session_authorization = bob");
-        var ann = connect(sessions, "postgres", "ann");
+        var ann = connect(server, "postgres", "ann");
 
         ask(ann, "discard all");
 
@@ -295,12 +291,12 @@ class DatabasesTest {
     void aSessionThatARenameHasMissed_isTerminated() {
         ask(postgres, "create database a");
         var missed = new TextClient();
-        open.add(silent.open(new Login("postgres", true, "a"), missed));
-        silent.runWatchdog();
+        open.add(silent.sessions().open(new Login("postgres", true, "a"), missed));
+        silent.sessions().runWatchdog();
         assertThat(missed.isTerminated).isFalse();
 
         ask(postgres, "alter database a rename to b");
-        silent.runWatchdog();
+        silent.sessions().runWatchdog();
 
         assertThat(missed.isTerminated).isTrue();
     }

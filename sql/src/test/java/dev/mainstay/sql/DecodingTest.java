@@ -2,13 +2,10 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.change.SlotStore;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -39,15 +36,9 @@ class DecodingTest {
     /// A transaction of a few hundred rows spills, and commits by intents.
     private final TransactionManager transactions = replica.newTransactionManager(64 << 10);
 
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     /// A subscriber's copy of the table t, by id.
     private final Map<String, List<String>> copy = new HashMap<>();
@@ -67,7 +58,7 @@ class DecodingTest {
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private List<String> run(String sql) {
@@ -256,7 +247,7 @@ class DecodingTest {
         run("select pg_drop_replication_slot('s')");
         run("insert into t values (1, 1, 1)");
         run("begin; alter table t alter u type bigint");
-        try (var other = sessions.open(new Login("postgres", true, "postgres"), client)) {
+        try (var other = server.open(client)) {
             client.ask(other, "select pg_create_logical_replication_slot('s', 'test_decoding')");
         }
         run("commit");
@@ -306,7 +297,7 @@ class DecodingTest {
     @Test
     void aSlot_seesOnlyItsDatabase_andIsDroppedWithIt() {
         run("create database other");
-        try (var other = sessions.open(new Login("postgres", true, "other"), client)) {
+        try (var other = server.sessions().open(new Login("postgres", true, "other"), client)) {
             client.ask(other, "select pg_create_logical_replication_slot('o', 'test_decoding')");
             client.ask(other, "create table t (id int); insert into t values (1); truncate t");
 

@@ -2,12 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.copy.CopySource;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -45,7 +41,7 @@ class EmptyTableLoadTest {
 
     private final boolean isRouted = Thresholds.areTiny();
     private final MemoryReplica replica;
-    private final List<Sessions> nodes = new ArrayList<>();
+    private final List<MemoryServer> nodes = new ArrayList<>();
     private final List<Session> opened = new ArrayList<>();
     private final Client loader;
     private final Client other;
@@ -63,21 +59,19 @@ class EmptyTableLoadTest {
     }
 
     private SqlEngine addNode(TransactionManager transactions) {
-        var engine = new SqlEngine(transactions, new OneNodeCluster());
-        nodes.add(new Sessions(transactions, new CatalogStore(), engine, 0, 10));
-        return engine;
+        nodes.add(new MemoryServer(transactions));
+        return nodes.getLast().engine();
     }
 
     @AfterEach
     void close() {
         opened.forEach(Session::close);
-        nodes.forEach(Sessions::close);
+        nodes.forEach(MemoryServer::close);
     }
 
     private final class Client {
         private final TextClient client = new TextClient();
-        private final Session session =
-                nodes.getLast().open(new Login("postgres", true, "postgres"), client);
+        private final Session session = nodes.getLast().open(client);
 
         Client() {
             opened.add(session);
@@ -97,7 +91,8 @@ class EmptyTableLoadTest {
         /// Runs a statement until it ends or waits for a lock.
         CompletableFuture<String> start(String sql) {
             var answer = CompletableFuture.supplyAsync(() -> ask(sql), Thread::startVirtualThread);
-            while (!answer.isDone() && nodes.getLast().blockers(session.processId()).isEmpty()) {
+            while (!answer.isDone()
+                    && nodes.getLast().sessions().blockers(session.processId()).isEmpty()) {
                 pause();
             }
             return answer;

@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.List;
@@ -21,15 +17,9 @@ class FormerLabelsTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    1);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     @BeforeEach
     void createTypes() {
@@ -45,7 +35,7 @@ class FormerLabelsTest {
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {

@@ -3,12 +3,8 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.maintenance.IndexUpgrade;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
@@ -23,21 +19,15 @@ class IndexUpgradeTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
-    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions);
+    private final Session session = server.open(client);
+    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, server.sessions());
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {
@@ -126,7 +116,7 @@ class IndexUpgradeTest {
         replica.setFormat(Feature.NEWEST_FORMAT);
         var isValid = "select indisvalid from pg_index where indrelid = 't'::regclass";
 
-        var restarted = new IndexUpgrade(transactions, sessions);
+        var restarted = new IndexUpgrade(transactions, server.sessions());
         for (var leader : List.of(upgrade, upgrade, restarted)) {
             assertThat(leader.isNeeded()).isTrue();
             assertThatThrownBy(() -> leader.run(_ -> {}))

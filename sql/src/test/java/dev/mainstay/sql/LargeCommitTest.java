@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
@@ -21,18 +17,11 @@ class LargeCommitTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final TextClient otherClient = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
-    private final Session other =
-            sessions.open(new Login("postgres", true, "postgres"), otherClient);
+    private final Session session = server.open(client);
+    private final Session other = server.open(otherClient);
 
     /// 400 rows of 6 kB take five parts.
     @BeforeEach
@@ -47,7 +36,7 @@ class LargeCommitTest {
     void close() {
         session.close();
         other.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {

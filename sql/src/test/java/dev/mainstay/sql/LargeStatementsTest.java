@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
@@ -21,20 +17,14 @@ import org.junit.jupiter.api.Test;
 class LargeStatementsTest {
 
     private final TransactionManager transactions = MemoryReplica.standalone();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    2);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {
@@ -146,7 +136,7 @@ class LargeStatementsTest {
         ask(statement);
         ask(statement);
 
-        try (var other = sessions.open(new Login("postgres", true, "postgres"), client)) {
+        try (var other = server.open(client)) {
             assertThat(client.ask(other, statement)).startsWith("32\n");
         }
     }

@@ -2,12 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
@@ -31,13 +27,7 @@ class LargeValuesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final Session session = open();
     private final Session other = open();
@@ -48,14 +38,14 @@ class LargeValuesTest {
     }
 
     private Session open() {
-        return sessions.open(new Login("postgres", true, "postgres"), client);
+        return server.open(client);
     }
 
     @AfterEach
     void close() {
         session.close();
         other.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {

@@ -3,21 +3,23 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.script.Server;
+import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.service.ScanHelpers;
+import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-import java.sql.Connection;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The whole engine over a store in memory, for scripts to run on.
 public final class MemoryServer implements Server {
 
-    private static final int MAX_SESSIONS = 10;
-
+    private final CatalogStore catalogs;
     private final SqlEngine engine;
     private final Sessions sessions;
 
@@ -29,12 +31,29 @@ public final class MemoryServer implements Server {
     }
 
     public MemoryServer(TransactionManager transactions) {
-        this(transactions, ScanHelpers.NONE);
+        this(over(transactions));
     }
 
-    MemoryServer(TransactionManager transactions, ScanHelpers helpers) {
-        engine = new SqlEngine(transactions, new OneNodeCluster(), Publishers.NONE, helpers);
-        sessions = new Sessions(transactions, new CatalogStore(), engine, 0, MAX_SESSIONS);
+    private MemoryServer(Builder options) {
+        catalogs = new CatalogStore(options.member);
+        engine =
+                new SqlEngine(
+                        options.transactions,
+                        options.cluster,
+                        options.publishers,
+                        options.scanHelpers);
+        sessions =
+                new Sessions(
+                        options.transactions,
+                        catalogs,
+                        options.wrapper.apply(engine),
+                        options.node,
+                        options.maxSessions);
+    }
+
+    /// Begins a server that differs from the usual one.
+    public static Builder over(TransactionManager transactions) {
+        return new Builder(transactions);
     }
 
     /// Returns a follower whose sessions have `ha.route = leader`.
@@ -47,6 +66,23 @@ public final class MemoryServer implements Server {
         return follower;
     }
 
+    public SqlEngine engine() {
+        return engine;
+    }
+
+    public Sessions sessions() {
+        return sessions;
+    }
+
+    CatalogStore catalogs() {
+        return catalogs;
+    }
+
+    /// Opens a session of the superuser `postgres` in the database `postgres`.
+    Session open(TextClient client) {
+        return sessions.open(new Login("postgres", true, "postgres"), client);
+    }
+
     RangeServer rangeServer() {
         return engine.rangeServer(sessions);
     }
@@ -54,7 +90,7 @@ public final class MemoryServer implements Server {
     @Override
     public Connection connect() {
         var client = new TextClient();
-        var session = sessions.open(new Login("postgres", true, "postgres"), client);
+        var session = open(client);
         if (leader != null) {
             session.settings().setDefault("ha.route", "leader");
         }
@@ -81,6 +117,65 @@ public final class MemoryServer implements Server {
         sessions.close();
         if (leader != null) {
             leader.close();
+        }
+    }
+
+    /// The options of a [MemoryServer].
+    public static final class Builder {
+
+        private final TransactionManager transactions;
+        private Cluster cluster = new OneNodeCluster();
+        private Publishers publishers = Publishers.NONE;
+        private ScanHelpers scanHelpers = ScanHelpers.NONE;
+        private UnaryOperator<Engine> wrapper = UnaryOperator.identity();
+        private String member = "";
+        private int node = 0;
+        private int maxSessions = 10;
+
+        private Builder(TransactionManager transactions) {
+            this.transactions = transactions;
+        }
+
+        public Builder cluster(Cluster cluster) {
+            this.cluster = cluster;
+            return this;
+        }
+
+        Builder publishers(Publishers publishers) {
+            this.publishers = publishers;
+            return this;
+        }
+
+        Builder scanHelpers(ScanHelpers scanHelpers) {
+            this.scanHelpers = scanHelpers;
+            return this;
+        }
+
+        /// Puts something between the sessions and the engine, such as a recorder.
+        Builder wrapper(UnaryOperator<Engine> wrapper) {
+            this.wrapper = wrapper;
+            return this;
+        }
+
+        /// Sets the member name, by which per-node settings apply.
+        public Builder member(String member) {
+            this.member = member;
+            return this;
+        }
+
+        /// Sets the number of the node, which is part of the process ids of its sessions.
+        Builder node(int node) {
+            this.node = node;
+            return this;
+        }
+
+        public Builder maxSessions(int maxSessions) {
+            this.maxSessions = maxSessions;
+            return this;
+        }
+
+        public MemoryServer start() {
+            return new MemoryServer(this);
         }
     }
 }

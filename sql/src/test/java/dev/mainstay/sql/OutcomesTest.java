@@ -3,12 +3,8 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import org.junit.jupiter.api.AfterEach;
@@ -26,19 +22,13 @@ class OutcomesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    2);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final Session session = open();
     private final Session other = open();
 
     private Session open() {
-        return sessions.open(new Login("postgres", true, "postgres"), client);
+        return server.open(client);
     }
 
     @BeforeEach
@@ -50,7 +40,7 @@ class OutcomesTest {
     void close() {
         session.close();
         other.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {

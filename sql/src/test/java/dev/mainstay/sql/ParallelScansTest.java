@@ -104,7 +104,7 @@ class ParallelScansTest {
     private final TransactionManager store = MemoryReplica.standalone();
     private final MemoryServer other = new MemoryServer(store);
     private final OtherNode helper = new OtherNode();
-    private final MemoryServer server = new MemoryServer(store, helper);
+    private final MemoryServer server = MemoryServer.over(store).scanHelpers(helper).start();
     private final Server.Connection serial = server.connect();
     private final Server.Connection parallel = server.connect();
 

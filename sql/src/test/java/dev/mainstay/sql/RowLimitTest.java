@@ -3,13 +3,9 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.BoundArguments;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
@@ -30,19 +26,13 @@ class RowLimitTest {
             """;
 
     private final TextClient client = new TextClient();
-    private final Sessions sessions;
+    private final MemoryServer server;
     private final Session session;
 
     RowLimitTest() {
         var transactions = MemoryReplica.standalone();
-        sessions =
-                new Sessions(
-                        transactions,
-                        new CatalogStore(),
-                        new SqlEngine(transactions, new OneNodeCluster()),
-                        0,
-                        1);
-        session = sessions.open(new Login("postgres", true, "postgres"), client);
+        server = new MemoryServer(transactions);
+        session = server.open(client);
         ask(
                 """
                 create table account (id int primary key, balance int);
@@ -54,7 +44,7 @@ class RowLimitTest {
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {

@@ -2,12 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Engine;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.lang.reflect.InvocationHandler;
@@ -31,15 +27,10 @@ class RowSecurityTest {
     private final Set<Object> plans = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final TransactionManager transactions = new MemoryReplica().newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    recording(new SqlEngine(transactions, new OneNodeCluster())),
-                    0,
-                    10);
+    private final MemoryServer server =
+            MemoryServer.over(transactions).wrapper(this::recording).start();
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     /// The position at which `t` had its first rows and no policy.
     private String then = "";
@@ -75,7 +66,7 @@ class RowSecurityTest {
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {

@@ -3,13 +3,10 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionStartup;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.ArrayList;
@@ -23,21 +20,16 @@ import org.junit.jupiter.api.Test;
 class SignedOnTest {
 
     private final TransactionManager transactions = MemoryReplica.standalone();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final List<Session> open = new ArrayList<>();
     private final Session postgres = signOn("postgres");
 
     private Session signOn(String user) {
-        var catalog = sessions.currentCatalog();
+        var catalog = server.sessions().currentCatalog();
         var role = Objects.requireNonNull(catalog.role(user));
-        var session = sessions.open(new Login(user, role.isSuperuser(), "postgres"), client);
+        var session =
+                server.sessions().open(new Login(user, role.isSuperuser(), "postgres"), client);
         open.add(session);
         new SessionStartup(session).begin(role, Map.of());
         return session;
@@ -50,7 +42,7 @@ class SignedOnTest {
     @AfterEach
     void close() {
         open.forEach(Session::close);
-        sessions.close();
+        server.close();
     }
 
     @Test

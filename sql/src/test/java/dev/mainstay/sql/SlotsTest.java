@@ -2,12 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.change.SlotStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.command.Command.PutSetting;
@@ -23,20 +19,14 @@ class SlotsTest {
 
     private final TransactionManager transactions = MemoryReplica.standalone();
     private final SlotStore slots = new SlotStore(transactions);
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    1);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = server.open(client);
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {

@@ -3,12 +3,8 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.maintenance.IndexUpgrade;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
@@ -27,21 +23,15 @@ class StaleIndexEntriesTest {
 
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    10);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
-    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
-    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, sessions);
+    private final Session session = server.open(client);
+    private final IndexUpgrade upgrade = new IndexUpgrade(transactions, server.sessions());
 
     @AfterEach
     void close() {
         session.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String text) {
@@ -223,7 +213,7 @@ class StaleIndexEntriesTest {
 
         assertThat(failingUpgrade(upgrade, words)).hasSize(3);
         assertThat(failingUpgrade(upgrade, words)).as("attempts of the second run").isEmpty();
-        var restarted = new IndexUpgrade(transactions, sessions);
+        var restarted = new IndexUpgrade(transactions, server.sessions());
         assertThat(failingUpgrade(restarted, words)).hasSize(1);
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
 
@@ -261,7 +251,7 @@ class StaleIndexEntriesTest {
                 """;
         var isDone = new AtomicBoolean();
         var answers = new TextClient();
-        try (var writer = sessions.open(new Login("postgres", true, "postgres"), answers)) {
+        try (var writer = server.open(answers)) {
             var writes =
                     CompletableFuture.runAsync(() -> {
                         while (!isDone.get()) {
@@ -316,7 +306,7 @@ class StaleIndexEntriesTest {
                 create index parts on t (part(id))
                 """);
         replica.setFormat(Feature.NEWEST_FORMAT);
-        try (var other = sessions.open(new Login("postgres", true, "postgres"), client)) {
+        try (var other = server.open(client)) {
             client.ask(other, "begin; lock divisor");
             run("set lock_timeout = 1");
             assertThat(ask("delete from t where id = 5")).startsWith("! 55P03");
@@ -341,7 +331,7 @@ class StaleIndexEntriesTest {
     @Test
     void theCopyOfAnInterruptedRebuild_isDropped() {
         replica.setFormat(Feature.NEWEST_FORMAT);
-        try (var writer = sessions.open(new Login("postgres", true, "postgres"), client)) {
+        try (var writer = server.open(client)) {
             client.ask(writer, "begin; delete from t where id = 5");
             run("set lock_timeout = 1");
             assertThat(ask("reindex index concurrently by_day")).startsWith("! 55P03");

@@ -2,11 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.util.List;
@@ -49,13 +45,11 @@ class StrictReadsTest {
     private final MemoryReplica here = new MemoryReplica();
     private final MemoryReplica there = new MemoryReplica(here);
     private final TransactionManager transactions = here.newTransactionManager();
-    private final Sessions sessionsHere = sessions(here, transactions);
-    private final Sessions sessionsThere = sessions(there, there.newTransactionManager());
+    private final MemoryServer serverHere = server(here, transactions);
+    private final MemoryServer serverThere = server(there, there.newTransactionManager());
     private final TextClient client = new TextClient();
-    private final Session session =
-            sessionsHere.open(new Login("postgres", true, "postgres"), client);
-    private final Session other =
-            sessionsThere.open(new Login("postgres", true, "postgres"), client);
+    private final Session session = serverHere.open(client);
+    private final Session other = serverThere.open(client);
 
     /// @param before what the session does first
     /// @param change what the leader commits while the session's node lags
@@ -157,10 +151,10 @@ class StrictReadsTest {
                         "! 42501"));
     }
 
-    private static Sessions sessions(MemoryReplica replica, TransactionManager transactions) {
-        var engine = new SqlEngine(transactions, new OneNodeCluster());
-        replica.setCounting(engine::serveSequenceRequest);
-        return new Sessions(transactions, new CatalogStore(), engine, 0, 2);
+    private static MemoryServer server(MemoryReplica replica, TransactionManager transactions) {
+        var server = new MemoryServer(transactions);
+        replica.setCounting(server.engine()::serveSequenceRequest);
+        return server;
     }
 
     @BeforeEach
@@ -172,8 +166,8 @@ class StrictReadsTest {
     void close() {
         session.close();
         other.close();
-        sessionsHere.close();
-        sessionsThere.close();
+        serverHere.close();
+        serverThere.close();
     }
 
     private String ask(String text) {

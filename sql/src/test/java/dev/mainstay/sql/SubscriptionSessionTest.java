@@ -3,15 +3,10 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.Publishers;
-import dev.mainstay.sql.service.ScanHelpers;
-import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.txn.MemoryReplica;
@@ -45,19 +40,10 @@ class SubscriptionSessionTest {
     private final List<Publishers.TableName> published = new ArrayList<>(List.of(NAME));
     private final MemoryReplica replica = new MemoryReplica();
     private final TransactionManager transactions = replica.newTransactionManager();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(
-                            transactions,
-                            new OneNodeCluster(),
-                            new FakePublisher(),
-                            ScanHelpers.NONE),
-                    0,
-                    10);
+    private final MemoryServer server =
+            MemoryServer.over(transactions).publishers(new FakePublisher()).start();
     private final TextClient client = new TextClient();
-    private final Session user = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final Session user = server.open(client);
     private final List<SubscriptionSession> workers = new ArrayList<>();
 
     private final class FakePublisher implements Publishers {
@@ -93,7 +79,7 @@ class SubscriptionSessionTest {
     void close() {
         workers.forEach(SubscriptionSession::close);
         user.close();
-        sessions.close();
+        server.close();
     }
 
     private String ask(String sql) {
@@ -109,8 +95,8 @@ class SubscriptionSessionTest {
     private SubscriptionSession startWorker() {
         var worker =
                 new SubscriptionSession(
-                        sessions,
-                        Subscription.all(sessions.currentCatalog()).getFirst(),
+                        server.sessions(),
+                        Subscription.all(server.sessions().currentCatalog()).getFirst(),
                         () -> {},
                         _ -> {});
         workers.add(worker);

@@ -1,11 +1,8 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
@@ -29,18 +26,12 @@ final class TwoSessions implements AutoCloseable {
             };
 
     private final TransactionManager transactions = MemoryReplica.standalone();
-    private final Sessions sessions =
-            new Sessions(
-                    transactions,
-                    new CatalogStore(),
-                    new SqlEngine(transactions, new OneNodeCluster()),
-                    0,
-                    2);
+    private final MemoryServer server = new MemoryServer(transactions);
     private final TextClient client = new TextClient();
     private final TextClient otherClient = new TextClient();
     private final Login login = new Login("postgres", true, "postgres");
-    private final Session session = sessions.open(login, client);
-    private final Session other = sessions.open(login, otherClient);
+    private final Session session = server.sessions().open(login, client);
+    private final Session other = server.sessions().open(login, otherClient);
 
     String ask(String sql) {
         return client.ask(session, sql);
@@ -75,6 +66,6 @@ final class TwoSessions implements AutoCloseable {
     public void close() {
         session.close();
         other.close();
-        sessions.close();
+        server.close();
     }
 }

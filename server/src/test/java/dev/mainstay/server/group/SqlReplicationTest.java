@@ -19,13 +19,11 @@ import dev.mainstay.server.sql.commit.AsyncCommitTracker;
 import dev.mainstay.server.sql.commit.CommitTimes;
 import dev.mainstay.server.sql.commit.GatewayStore;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
-import dev.mainstay.sql.SqlEngine;
-import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.MemberRequest;
-import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -231,10 +229,10 @@ class SqlReplicationTest {
         var wrong = members.followersOf(members.awaitLeader()).getFirst();
         var store = replica(wrong, Client.PATIENCE);
         var transactions = new TransactionManager(store);
-        var engine = new SqlEngine(transactions, cluster(wrong));
-        var catalog = new CatalogStore(wrong.id().name());
-        try (var sessions = new Sessions(transactions, catalog, engine, 0, 10);
-                var port = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
+        var options =
+                MemoryServer.over(transactions).cluster(cluster(wrong)).member(wrong.id().name());
+        try (var server = options.start();
+                var port = PgPort.open("127.0.0.1", 0, server.sessions(), (_, _, _) -> {});
                 var session = connect(port);
                 var statement = session.createStatement()) {
             var query = "SELECT count(*) FROM pg_class";

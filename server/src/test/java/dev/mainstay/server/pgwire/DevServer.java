@@ -1,7 +1,6 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.sql.SqlEngine;
-import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
@@ -38,11 +37,15 @@ public final class DevServer {
     private static Sessions sessions(MemoryReplica replica, int limit, List<String> followers) {
         var transactions = replica.newTransactionManager();
         var made = new CompletableFuture<Sessions>();
-        var engine =
-                new SqlEngine(transactions, new OneNodeCluster(replica, followers, made::join));
-        replica.setCounting(engine::serveSequenceRequest);
-        made.complete(new Sessions(transactions, new CatalogStore("n1"), engine, 0, limit));
-        return made.join();
+        var server =
+                MemoryServer.over(transactions)
+                        .cluster(new OneNodeCluster(replica, followers, made::join))
+                        .member("n1")
+                        .maxSessions(limit)
+                        .start();
+        replica.setCounting(server.engine()::serveSequenceRequest);
+        made.complete(server.sessions());
+        return server.sessions();
     }
 
     public static void main(String[] arguments) throws Exception {
