@@ -61,7 +61,7 @@ final class AggregateAnalyzer {
                         call.location());
         int level = AggregateLevels.of(bare);
         checkAllowed(scope, level, "aggregate functions", call.location());
-        return level == 0 ? bare : raise(bare, level);
+        return level == 0 ? bare : bare.withLevelsUp(level);
     }
 
     /// Adds a sort key to `order` unless it is there. Returns true if the key is one of the
@@ -141,21 +141,6 @@ final class AggregateAnalyzer {
                     .at(location);
         }
         owner.query.hasAggregates = true;
-    }
-
-    private static Expr raise(Expr.AggregateCall call, int level) {
-        return new Expr.AggregateCall(
-                call.function(),
-                call.type(),
-                call.direct(),
-                call.arguments(),
-                call.order(),
-                call.isDistinct(),
-                call.filter(),
-                call.isStar(),
-                call.isVariadic(),
-                level,
-                call.location());
     }
 
     static Expr grouping(QueryScope scope, Expression.GroupingFunc grouping) {

@@ -159,14 +159,7 @@ final class ExpressionCollations {
             case Expr.OperatorCall e -> operator(e, children, input);
             case Expr.ScalarArrayCall e when isUsers(e.operator()) ->
                     call(e, e.function(), children, input);
-            case Expr.ScalarArrayCall e ->
-                    new Expr.ScalarArrayCall(
-                            operator(e.operator(), children),
-                            e.function(),
-                            e.isAll(),
-                            e.scalar(),
-                            e.array(),
-                            e.location());
+            case Expr.ScalarArrayCall e -> e.withOperator(operator(e.operator(), children));
             case Expr.RowCompare e -> {
                 int count = e.operators().size();
                 var operators = new ArrayList<Integer>(count);
@@ -218,13 +211,7 @@ final class ExpressionCollations {
         if (isUsers(call.operator())) {
             return call(call, call.function(), children, input);
         }
-        return new Expr.OperatorCall(
-                call.kind(),
-                operator(call.operator(), children),
-                call.function(),
-                call.type(),
-                call.arguments(),
-                call.location());
+        return call.withOperator(operator(call.operator(), children));
     }
 
     /// Marks a call if its collation can change its result.

@@ -130,18 +130,6 @@ final class ProcedureCallAnalyzer {
                         CoercionMode.IMPLICIT);
             }
         }
-        return new FuncCall(
-                call.funcname(),
-                arguments,
-                call.aggOrder(),
-                call.aggFilter(),
-                call.over(),
-                call.aggWithinGroup(),
-                call.aggStar(),
-                call.aggDistinct(),
-                call.funcVariadic(),
-                call.isSqlSyntax(),
-                call.boundOid(),
-                call.location());
+        return call.withArgs(arguments);
     }
 }

@@ -109,15 +109,10 @@ final class QueryCollations {
         if (conflict != null && inference != null) {
             var where = inference.where();
             query.onConflict =
-                    new Query.OnConflict(
-                            conflict.isUpdate(),
-                            conflict.indexes(),
+                    conflict.withInference(
                             new Query.Inference(
                                     ExprTree.map(inference.expressions(), this::bind),
-                                    where == null ? null : bind(where)),
-                            conflict.assignments(),
-                            conflict.where(),
-                            conflict.excludedEntry());
+                                    where == null ? null : bind(where)));
         }
     }
 

@@ -36,13 +36,7 @@ final class QueryEquality {
         if (inner instanceof Expr.SubLink link) {
             for (var query : known) {
                 if (areEqual(query, link.query())) {
-                    return new Expr.SubLink(
-                            link.kind(),
-                            link.test(),
-                            query,
-                            link.type(),
-                            link.typmod(),
-                            link.location());
+                    return link.withQuery(query);
                 }
             }
         }

@@ -169,16 +169,7 @@ final class UpdateAnalyzer {
         return switch (store) {
             case Expr.FieldStore e ->
                     new Expr.FieldStore(container, e.values(), e.attributes(), e.type());
-            case Expr.Subscript e when e.value() != null ->
-                    new Expr.Subscript(
-                            container,
-                            e.upper(),
-                            e.lower(),
-                            e.isSlice(),
-                            e.value(),
-                            e.type(),
-                            e.typmod(),
-                            e.location());
+            case Expr.Subscript e when e.value() != null -> e.withContainer(container);
             case Expr.CoerceToDomain e -> {
                 var inner = onto(e.argument(), container);
                 yield inner == null

@@ -52,19 +52,9 @@ final class WindowAnalyzer {
     }
 
     private static Window withoutName(Window window) {
-        return new Window(
-                null,
-                window.partitionBy(),
-                window.orderBy(),
-                window.mode(),
-                window.start(),
-                unplaced(window.startOffset()),
-                window.end(),
-                unplaced(window.endOffset()),
-                window.exclusion(),
-                window.hasFrame(),
-                window.base(),
-                window.isBetween());
+        return window.withName(null)
+                .withStartOffset(unplaced(window.startOffset()))
+                .withEndOffset(unplaced(window.endOffset()));
     }
 
     private static @Nullable Expr unplaced(@Nullable Expr offset) {
@@ -75,15 +65,7 @@ final class WindowAnalyzer {
     private static Expr moved(Expr expression, int[] places) {
         var inner = ExprTree.map(expression, child -> moved(child, places));
         return inner instanceof Expr.WindowCall call
-                ? new Expr.WindowCall(
-                        call.function(),
-                        call.type(),
-                        call.arguments(),
-                        call.filter(),
-                        call.isStar(),
-                        call.isAggregate(),
-                        places[call.window()],
-                        call.location())
+                ? call.withWindow(places[call.window()])
                 : inner;
     }
 

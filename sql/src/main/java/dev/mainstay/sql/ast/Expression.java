@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.kind.Copyable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,7 @@ public sealed interface Expression {
     /// @param isSqlSyntax the call was written in special syntax, such as `EXTRACT(… FROM …)`
     /// @param boundOid the function that a comment in stored SQL names, as in `f/*oid 16400*/(1)`;
     ///   else 0
+    @Copyable
     record FuncCall(
             List<String> funcname,
             List<Expression> args,
@@ -92,7 +94,7 @@ public sealed interface Expression {
             boolean isSqlSyntax,
             int boundOid,
             int location)
-            implements Expression {
+            implements Expression, ExpressionFuncCallBuilder.With {
 
         /// Creates a call that has only arguments.
         public FuncCall(List<String> funcname, List<Expression> args, int location) {

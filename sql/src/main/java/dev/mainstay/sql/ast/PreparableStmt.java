@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import java.util.List;
@@ -40,6 +41,7 @@ public sealed interface PreparableStmt extends Statement {
     /// @param distinctClause null without DISTINCT, empty for plain DISTINCT, else the expressions
     ///   of DISTINCT ON
     /// @param limitCount a NULL constant for LIMIT ALL
+    @Copyable
     record SelectStmt(
             @Nullable List<Expression> distinctClause,
             @Nullable IntoClause intoClause,
@@ -61,7 +63,7 @@ public sealed interface PreparableStmt extends Statement {
             boolean all,
             @Nullable SelectStmt larg,
             @Nullable SelectStmt rarg)
-            implements PreparableStmt {
+            implements PreparableStmt, PreparableStmtSelectStmtBuilder.With {
 
         /// Returns `SELECT value`.
         public static SelectStmt of(Expression value) {
@@ -106,27 +108,7 @@ public sealed interface PreparableStmt extends Statement {
 
         /// Returns the query without its INTO clause.
         public SelectStmt withoutInto() {
-            return new SelectStmt(
-                    distinctClause,
-                    null,
-                    targetList,
-                    fromClause,
-                    whereClause,
-                    groupClause,
-                    groupDistinct,
-                    havingClause,
-                    windowClause,
-                    valuesLists,
-                    sortClause,
-                    limitOffset,
-                    limitCount,
-                    limitOption,
-                    lockingClause,
-                    withClause,
-                    op,
-                    all,
-                    larg == null ? null : larg.withoutInto(),
-                    rarg);
+            return withIntoClause(null).withLarg(larg == null ? null : larg.withoutInto());
         }
     }
 

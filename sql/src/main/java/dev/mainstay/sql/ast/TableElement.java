@@ -2,6 +2,7 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.kind.IdentityKind;
@@ -47,6 +48,7 @@ public sealed interface TableElement {
     /// @param options the storage parameters, or the options of an identity column's sequence
     /// @param indexname the index of USING INDEX
     /// @param fk set for FOREIGN
+    @Copyable
     record Constraint(
             ConstrType contype,
             @Nullable String conname,
@@ -64,28 +66,7 @@ public sealed interface TableElement {
             @Nullable ForeignKey fk,
             Attributes attributes,
             int location)
-            implements TableElement {
-
-        public Constraint withAttributes(Attributes other) {
-            return new Constraint(
-                    contype,
-                    conname,
-                    rawExpr,
-                    generatedWhen,
-                    keys,
-                    including,
-                    exclusions,
-                    options,
-                    indexname,
-                    indexspace,
-                    accessMethod,
-                    whereClause,
-                    nullsNotDistinct,
-                    fk,
-                    other,
-                    location);
-        }
-    }
+            implements TableElement, TableElementConstraintBuilder.With {}
 
     /// The clauses that may follow a constraint.
     ///

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.Persistence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public sealed interface TableRef {
     /// The name of a relation, in FROM or in DDL.
     ///
     /// @param inh false for ONLY, which excludes descendants
+    @Copyable
     record RangeVar(
             @Nullable String catalogname,
             @Nullable String schemaname,
@@ -24,11 +26,10 @@ public sealed interface TableRef {
             Persistence relpersistence,
             @Nullable Alias alias,
             int location)
-            implements TableRef {
+            implements TableRef, TableRefRangeVarBuilder.With {
 
         public RangeVar withPersistence(Persistence persistence) {
-            return new RangeVar(
-                    catalogname, schemaname, relname, inh, persistence, alias, location);
+            return withRelpersistence(persistence);
         }
 
         /// Returns the name as error messages show it.

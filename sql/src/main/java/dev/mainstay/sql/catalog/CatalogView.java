@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
@@ -207,6 +208,7 @@ public interface CatalogView {
 
     /// @param password as stored: `SCRAM-SHA-256$…` or `md5…`
     /// @param validUntil when the password expires, as timestamptz
+    @Copyable
     record Role(
             int oid,
             String name,
@@ -220,7 +222,7 @@ public interface CatalogView {
             int connectionLimit,
             @Nullable String password,
             @Nullable Long validUntil)
-            implements CatalogObject {
+            implements CatalogObject, CatalogViewRoleBuilder.With {
         @Override
         public Key key() {
             return CatalogKeys.object(CatalogPrefix.ROLE, oid);

@@ -1,11 +1,9 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /// The computed relations of the schema `ha`, which show the cluster.
 final class ClusterRelations {
@@ -268,40 +266,15 @@ final class ClusterRelations {
         var columns = new ArrayList<Column>();
         for (var column : specs) {
             columns.add(
-                    new Column(
-                            columns.size() + 1,
-                            column.name,
-                            column.type,
-                            -1,
-                            false,
-                            null,
-                            IdentityKind.NONE,
-                            false,
-                            false,
-                            null,
-                            column.type == Oids.TEXT ? DEFAULT_COLLATION : 0,
-                            0,
-                            Map.of()));
+                    Column.of(columns.size() + 1, column.name, column.type)
+                            .withCollation(column.type == Oids.TEXT ? DEFAULT_COLLATION : 0));
         }
-        return new Relation(
-                FIRST_OID + number,
-                BuiltInObjects.HA,
-                name,
-                RelationKind.VIEW,
-                BuiltInObjects.SUPERUSER,
-                List.copyOf(columns),
-                List.of(),
-                List.of(),
-                0,
-                null,
-                null,
-                0,
-                0,
-                0,
-                false,
-                true,
-                Map.of(),
-                0,
-                List.of());
+        return Relation.of(
+                        FIRST_OID + number,
+                        BuiltInObjects.HA,
+                        name,
+                        RelationKind.VIEW,
+                        BuiltInObjects.SUPERUSER)
+                .withColumns(List.copyOf(columns));
     }
 }

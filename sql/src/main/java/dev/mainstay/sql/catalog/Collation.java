@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param locale LC_COLLATE for libc, or ICU's locale
 /// @param ctype LC_CTYPE for libc; only shown
 /// @param version the collator's version when the collation was created or refreshed, or null
+@Copyable
 public record Collation(
         int oid,
         int namespace,
@@ -23,7 +25,7 @@ public record Collation(
         String locale,
         String ctype,
         @Nullable String version)
-        implements CatalogObject {
+        implements CatalogObject, CollationBuilder.With {
 
     /// The oid of `pg_collation`.
     public static final int CLASS = 3456;
@@ -67,32 +69,12 @@ public record Collation(
     }
 
     public Collation with(int newNamespace, String newName, int newOwner) {
-        return new Collation(
-                oid,
-                newNamespace,
-                newName,
-                newOwner,
-                provider,
-                isDeterministic,
-                encoding,
-                locale,
-                ctype,
-                version);
+        return withNamespace(newNamespace).withName(newName).withOwner(newOwner);
     }
 
     /// Returns the collation with the version of this node's ICU.
     public Collation refreshed() {
         var actual = collator().version();
-        return new Collation(
-                oid,
-                namespace,
-                name,
-                owner,
-                provider,
-                isDeterministic,
-                encoding,
-                locale,
-                ctype,
-                actual.isEmpty() ? null : actual);
+        return withVersion(actual.isEmpty() ? null : actual);
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.IdentityKind;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param dimensions the declared dimensions of an array type; only shown
 /// @param settings those of SET STATISTICS, STORAGE, COMPRESSION (by these names in lower case) and
 ///   SET (…); only shown
+@Copyable
 public record Column(
         int number,
         String name,
@@ -25,22 +27,24 @@ public record Column(
         @Nullable String missing,
         int collation,
         int dimensions,
-        Map<String, String> settings) {
+        Map<String, String> settings)
+        implements ColumnBuilder.With {
 
-    Column nullable() {
+    /// Returns a new column that may be null, and has no default and no collation.
+    public static Column of(int number, String name, int type) {
         return new Column(
                 number,
                 name,
                 type,
-                typmod,
+                -1,
                 false,
-                defaultText,
-                identity,
-                isGenerated,
-                isDropped,
-                missing,
-                collation,
-                dimensions,
-                settings);
+                null,
+                IdentityKind.NONE,
+                false,
+                false,
+                null,
+                0,
+                0,
+                Map.of());
     }
 }

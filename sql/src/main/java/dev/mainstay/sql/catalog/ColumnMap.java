@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -115,73 +114,34 @@ public final class ColumnMap {
         for (var c : child.columns()) {
             if (moved[c.number()] == 0 && !c.isDropped()) {
                 moved[c.number()] = columns.size() + 1;
-                columns.add(
-                        new Column(
-                                columns.size() + 1,
-                                c.name(),
-                                c.type(),
-                                c.typmod(),
-                                c.isNotNull(),
-                                null,
-                                c.identity(),
-                                false,
-                                false,
-                                null,
-                                c.collation(),
-                                0,
-                                Map.of()));
+                columns.add(c.withNumber(columns.size() + 1));
             }
         }
         var indexes =
                 child.indexes().stream()
                         .map(index -> renumbered(index, column -> moved[column]))
                         .toList();
-        return new Relation(
-                child.oid(),
-                child.namespace(),
-                child.name(),
-                child.kind(),
-                child.owner(),
-                columns,
-                indexes,
-                List.of(),
-                child.storage(),
-                null,
-                null,
-                child.rowType(),
-                child.rowArrayType(),
-                child.session(),
-                false,
-                true,
-                child.options(),
-                child.version(),
-                List.of());
+        // Rules and bounds name the columns by their old numbers.
+        return child.with()
+                .columns(columns)
+                .indexes(indexes)
+                .constraints(List.of())
+                .references(List.of())
+                .triggers(List.of())
+                .inheritance(Inheritance.NONE)
+                .build();
     }
 
     /// Returns the same index for a table whose columns have other numbers.
     public static Index renumbered(Index i, IntUnaryOperator numbers) {
-        return new Index(
-                i.oid(),
-                i.name(),
-                i.storage(),
-                i.parts().stream()
-                        .map(part ->
-                                part.column() == 0
-                                        ? part
-                                        : part.withSource(numbers.applyAsInt(part.column()), null))
-                        .toList(),
-                i.included().stream().map(numbers::applyAsInt).toList(),
-                i.isUnique(),
-                i.isPrimary(),
-                i.areNullsDistinct(),
-                i.predicate(),
-                i.isReady(),
-                i.isValid(),
-                i.method(),
-                i.options(),
-                i.isDeferrable(),
-                i.classOptions(),
-                i.exclusionOperators(),
-                i.hasRecords());
+        return i.withParts(
+                        i.parts().stream()
+                                .map(part ->
+                                        part.column() == 0
+                                                ? part
+                                                : part.withSource(
+                                                        numbers.applyAsInt(part.column()), null))
+                                .toList())
+                .withIncluded(i.included().stream().map(numbers::applyAsInt).toList());
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param index the index that enforces it; for a foreign key, the referenced table's unique index
 /// @param expression the condition of a CHECK, as SQL
 /// @param foreign the details of a foreign key, else null
+@Copyable
 public record Constraint(
         int oid,
         String name,
@@ -22,14 +24,26 @@ public record Constraint(
         boolean isDeferrable,
         boolean isDeferred,
         boolean isValidated,
-        boolean isNoInherit) {
+        boolean isNoInherit)
+        implements ConstraintBuilder.With {
+
+    public Constraint {
+        columns = List.copyOf(columns);
+    }
+
+    /// Returns a new, validated constraint without columns, which children do not inherit.
+    public static Constraint of(int oid, String name, ConstraintKind kind) {
+        return new Constraint(oid, name, kind, List.of(), 0, null, null, false, false, true, true);
+    }
 
     /// The table and columns that a foreign key refers to, and its actions.
+    @Copyable
     public record ForeignKey(
             int table,
             List<Integer> columns,
             ForeignKeyAction onUpdate,
             ForeignKeyAction onDelete,
             ForeignKeyMatch match,
-            List<Integer> setColumns) {}
+            List<Integer> setColumns)
+            implements ConstraintForeignKeyBuilder.With {}
 }

@@ -2,13 +2,11 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.kind.ConstraintKind;
-import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The table `ha.kv`: the keys of the etcd API, which lie in the same store.
@@ -32,38 +30,21 @@ final class EtcdTable {
             // These columns are generated, so that statements cannot set them.
             columns.add(column(number++, name, Oids.INT8, "NULL::bigint"));
         }
-        return new Relation(
-                BuiltInObjects.ETCD_KEYS,
-                BuiltInObjects.HA,
-                "kv",
-                RelationKind.TABLE,
-                BuiltInObjects.SUPERUSER,
-                List.copyOf(columns),
-                List.of(primaryIndex()),
-                List.of(
-                        new Constraint(
-                                CONSTRAINT,
-                                "kv_pkey",
-                                ConstraintKind.PRIMARY_KEY,
-                                List.of(1),
-                                INDEX,
-                                null,
-                                null,
-                                false,
-                                false,
-                                true,
-                                false)),
-                STORAGE,
-                null,
-                null,
-                0,
-                0,
-                0,
-                false,
-                true,
-                Map.of(),
-                0,
-                List.of());
+        var key =
+                Constraint.of(CONSTRAINT, "kv_pkey", ConstraintKind.PRIMARY_KEY)
+                        .withColumns(List.of(1))
+                        .withIndex(INDEX)
+                        .withIsNoInherit(false);
+        return Relation.of(
+                        BuiltInObjects.ETCD_KEYS,
+                        BuiltInObjects.HA,
+                        "kv",
+                        RelationKind.TABLE,
+                        BuiltInObjects.SUPERUSER)
+                .withColumns(List.copyOf(columns))
+                .withIndexes(List.of(primaryIndex()))
+                .withConstraints(List.of(key))
+                .withStorage(STORAGE);
     }
 
     private static Index primaryIndex() {
@@ -78,40 +59,19 @@ final class EtcdTable {
                         Collation.C,
                         0,
                         Collator.C);
-        return new Index(
-                INDEX,
-                "kv_pkey",
-                STORAGE,
-                List.of(part),
-                List.of(),
-                true,
-                true,
-                true,
-                null,
-                true,
-                true,
-                "btree",
-                Map.of(),
-                false,
-                List.of(),
-                List.of(),
-                false);
+        return Index.of(INDEX)
+                .withName("kv_pkey")
+                .withStorage(STORAGE)
+                .withParts(List.of(part))
+                .withIsUnique(true)
+                .withIsPrimary(true);
     }
 
     private static Column column(int number, String name, int type, @Nullable String generated) {
-        return new Column(
-                number,
-                name,
-                type,
-                -1,
-                generated == null,
-                generated,
-                IdentityKind.NONE,
-                generated != null,
-                false,
-                null,
-                type == Oids.TEXT ? Collation.C : 0,
-                0,
-                Map.of());
+        return Column.of(number, name, type)
+                .withIsNotNull(generated == null)
+                .withDefaultText(generated)
+                .withIsGenerated(generated != null)
+                .withCollation(type == Oids.TEXT ? Collation.C : 0);
     }
 }

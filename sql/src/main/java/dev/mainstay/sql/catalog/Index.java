@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param exclusionOperators the operator of each part if the index enforces an exclusion
 ///   constraint, else empty
 /// @param hasRecords whether the index records the entries that it made for each row
+@Copyable
 public record Index(
         int oid,
         String name,
@@ -35,7 +37,22 @@ public record Index(
         boolean isDeferrable,
         List<Map<String, String>> classOptions,
         List<Integer> exclusionOperators,
-        boolean hasRecords) {
+        boolean hasRecords)
+        implements IndexBuilder.With {
+
+    public Index {
+        parts = List.copyOf(parts);
+        included = List.copyOf(included);
+        classOptions = List.copyOf(classOptions);
+        exclusionOperators = List.copyOf(exclusionOperators);
+    }
+
+    /// Returns a new, valid B-tree without name or columns, whose storage number is its oid.
+    public static Index of(int oid) {
+        return new Index(
+                oid, "", oid, List.of(), List.of(), false, false, true, null, true, true, "btree",
+                Map.of(), false, List.of(), List.of(), false);
+    }
 
     /// Returns whether the index has one entry for each row, in the order of its columns. Every
     /// other method has an entry for each token of a row.
@@ -49,24 +66,7 @@ public record Index(
 
     /// Returns the same index under a storage number, marked invalid so that no query uses it.
     Index unusable(int number) {
-        return new Index(
-                oid,
-                name,
-                number,
-                parts,
-                included,
-                isUnique,
-                isPrimary,
-                areNullsDistinct,
-                predicate,
-                isReady,
-                false,
-                method,
-                options,
-                isDeferrable,
-                classOptions,
-                exclusionOperators,
-                hasRecords);
+        return withStorage(number).withIsValid(false);
     }
 
     /// Returns how many of the first parts are columns of the table.
@@ -103,6 +103,7 @@ public record Index(
     /// @param keyVersion the version of the key encoding; it changes only when the index is rebuilt
     /// @param collator the order of the keys, which an operator class such as `text_pattern_ops`
     ///   makes "C" under any `collation`
+    @Copyable
     public record Part(
             int column,
             @Nullable String expression,
@@ -112,34 +113,17 @@ public record Index(
             int operatorClass,
             int collation,
             int keyVersion,
-            Collator collator) {
+            Collator collator)
+            implements IndexPartBuilder.With {
 
         /// Returns the same key for another column number, or another text of its expression.
         public Part withSource(int number, @Nullable String sql) {
-            return new Part(
-                    number,
-                    sql,
-                    type,
-                    isDescending,
-                    areNullsFirst,
-                    operatorClass,
-                    collation,
-                    keyVersion,
-                    collator);
+            return withColumn(number).withExpression(sql);
         }
 
         /// Returns the column with the newest forms of its keys.
         public Part renewed(int version) {
-            return new Part(
-                    column,
-                    expression,
-                    type,
-                    isDescending,
-                    areNullsFirst,
-                    operatorClass,
-                    collation,
-                    version,
-                    collator.current());
+            return withKeyVersion(version).withCollator(collator.current());
         }
     }
 }

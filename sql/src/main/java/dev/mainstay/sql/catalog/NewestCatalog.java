@@ -149,7 +149,7 @@ public final class NewestCatalog {
         columns.replaceAll(column ->
                 column.number() <= old.columns().size() && old.column(column.number()).isNotNull()
                         ? column
-                        : column.nullable());
+                        : column.withIsNotNull(false));
         return List.copyOf(columns);
     }
 
@@ -180,32 +180,17 @@ public final class NewestCatalog {
             int storage,
             List<Column> columns,
             List<Index> indexes) {
-        return new Relation(
-                table.oid(),
-                table.namespace(),
-                table.name(),
-                table.kind(),
-                table.owner(),
-                columns,
-                indexes,
-                rules.constraints(),
-                storage,
-                table.definition(),
-                table.sequence(),
-                table.rowType(),
-                table.rowArrayType(),
-                table.session(),
-                table.isUnlogged(),
-                table.isPopulated(),
-                table.options(),
-                table.version(),
-                rules.references(),
-                rules.triggers(),
-                table.replicaIdentity(),
-                table.rowSecurity(),
-                old == null || old.inheritance().isDetaching()
-                        ? table.inheritance()
-                        : table.inheritance().stillAttached(),
-                table.flags());
+        return table.with()
+                .columns(columns)
+                .indexes(indexes)
+                .constraints(rules.constraints())
+                .storage(storage)
+                .references(rules.references())
+                .triggers(rules.triggers())
+                .inheritance(
+                        old == null || old.inheritance().isDetaching()
+                                ? table.inheritance()
+                                : table.inheritance().stillAttached())
+                .build();
     }
 }

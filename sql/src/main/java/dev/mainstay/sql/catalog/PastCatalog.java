@@ -152,7 +152,7 @@ public final class PastCatalog {
             case Relation relation -> merge(relation, now instanceof Relation kept ? kept : null);
             case Namespace schema ->
                     new Namespace(schema.oid(), schema.name(), todaysOwner(schema));
-            case UserType type -> withOwner(type, todaysOwner(type));
+            case UserType type -> type.withOwner(todaysOwner(type));
             case UserOperator operator ->
                     operator.with(operator.namespace(), todaysOwner(operator));
             case UserCast _ -> old;
@@ -179,14 +179,14 @@ public final class PastCatalog {
     private Relation merge(Relation old, @Nullable Relation now) {
         if (now == null) {
             keepForOwner(old);
-            dropped.put(old.oid(), withOwner((Relation) last(old), todaysOwner(old)));
+            dropped.put(old.oid(), ((Relation) last(old)).withOwner(todaysOwner(old)));
         } else if (old.kind() == RelationKind.VIEW
                 && !(Objects.equals(old.definition(), now.definition())
                         && old.options().equals(now.options()))) {
             keepForOwner(old);
             noteRedefined(old.oid());
         }
-        return withOwner(old, todaysOwner(old));
+        return old.withOwner(todaysOwner(old));
     }
 
     private Routine merge(Routine old, @Nullable Routine now) {
@@ -196,7 +196,7 @@ public final class PastCatalog {
                         && old.settings().equals(now.settings()))) {
             noteRedefined(old.oid());
         }
-        return withOwner(old, todaysOwner(old));
+        return old.withOwner(todaysOwner(old));
     }
 
     /// An older definition may show what today's grants were never meant for. So may each view that
@@ -314,77 +314,5 @@ public final class PastCatalog {
                         ? null
                         : CatalogCodec.decode(dropped.key().bytes(), version.value(), 0);
         return last == null ? dropped : last;
-    }
-
-    private static Relation withOwner(Relation r, int owner) {
-        return new Relation(
-                r.oid(),
-                r.namespace(),
-                r.name(),
-                r.kind(),
-                owner,
-                r.columns(),
-                r.indexes(),
-                r.constraints(),
-                r.storage(),
-                r.definition(),
-                r.sequence(),
-                r.rowType(),
-                r.rowArrayType(),
-                r.session(),
-                r.isUnlogged(),
-                r.isPopulated(),
-                r.options(),
-                r.version(),
-                r.references(),
-                r.triggers(),
-                r.replicaIdentity(),
-                r.rowSecurity(),
-                r.inheritance(),
-                r.flags());
-    }
-
-    private static UserType withOwner(UserType t, int owner) {
-        return new UserType(
-                t.oid(),
-                t.namespace(),
-                t.name(),
-                t.kind(),
-                owner,
-                t.array(),
-                t.labels(),
-                t.base(),
-                t.baseTypmod(),
-                t.dimensions(),
-                t.collation(),
-                t.isNotNull(),
-                t.defaultText(),
-                t.checks(),
-                t.references());
-    }
-
-    private static Routine withOwner(Routine r, int owner) {
-        return new Routine(
-                r.oid(),
-                r.namespace(),
-                r.name(),
-                r.kind(),
-                owner,
-                r.language(),
-                r.parameters(),
-                r.returnType(),
-                r.returnsSet(),
-                r.volatility(),
-                r.isStrict(),
-                r.isSecurityDefiner(),
-                r.isLeakproof(),
-                r.parallel(),
-                r.cost(),
-                r.rows(),
-                r.settings(),
-                r.source(),
-                r.isStandard(),
-                r.references(),
-                r.aggregate());
     }
 }

@@ -56,28 +56,23 @@ public record PastTable(
                 indexes.add(usable);
             }
         }
-        return new Relation(
-                table.oid(),
-                table.namespace(),
-                table.name(),
-                table.kind(),
-                table.owner(),
-                columns,
-                List.copyOf(indexes),
-                table.constraints().stream()
-                        .filter(c -> c.kind() == ConstraintKind.PRIMARY_KEY)
-                        .toList(),
-                table.storage(),
-                null,
-                null,
-                isUnchanged(table.rowType(), then, current) ? table.rowType() : Oids.RECORD,
-                0,
-                0,
-                false,
-                table.isPopulated(),
-                Map.of(REVISION, Long.toString(then.pastRevision())),
-                table.version(),
-                List.of());
+        return table.with()
+                .columns(columns)
+                .indexes(List.copyOf(indexes))
+                .constraints(
+                        table.constraints().stream()
+                                .filter(c -> c.kind() == ConstraintKind.PRIMARY_KEY)
+                                .toList())
+                .definition(null)
+                .rowType(
+                        isUnchanged(table.rowType(), then, current) ? table.rowType() : Oids.RECORD)
+                .rowArrayType(0)
+                .session(0)
+                .options(Map.of(REVISION, Long.toString(then.pastRevision())))
+                .references(List.of())
+                .triggers(List.of())
+                .inheritance(Inheritance.NONE)
+                .build();
     }
 
     /// Returns the revision as of which a statement with this catalog reads a table, or 0 for the
@@ -106,20 +101,16 @@ public record PastTable(
         } else if (isSameType) {
             return c;
         }
-        return new Column(
-                c.number(),
-                c.name(),
-                type == null ? Oids.TEXT : type.oid(),
-                isSameType ? c.typmod() : -1,
-                c.isNotNull(),
-                null,
-                c.identity(),
-                false,
-                false,
-                isSameType ? c.missing() : null,
-                collation,
-                0,
-                Map.of());
+        return c.with()
+                .type(type == null ? Oids.TEXT : type.oid())
+                .typmod(isSameType ? c.typmod() : -1)
+                .defaultText(null)
+                .isGenerated(false)
+                .missing(isSameType ? c.missing() : null)
+                .collation(collation)
+                .dimensions(0)
+                .settings(Map.of())
+                .build();
     }
 
     /// Returns the index with today's types, or null if one of its columns is read as text.
@@ -130,36 +121,9 @@ public record PastTable(
             if (type == null) {
                 return null;
             }
-            parts.add(
-                    new Part(
-                            p.column(),
-                            p.expression(),
-                            type.oid(),
-                            p.isDescending(),
-                            p.areNullsFirst(),
-                            p.operatorClass(),
-                            p.collation(),
-                            p.keyVersion(),
-                            p.collator()));
+            parts.add(p.withType(type.oid()));
         }
-        return new Index(
-                i.oid(),
-                i.name(),
-                i.storage(),
-                List.copyOf(parts),
-                i.included(),
-                i.isUnique(),
-                i.isPrimary(),
-                i.areNullsDistinct(),
-                i.predicate(),
-                i.isReady(),
-                true,
-                i.method(),
-                i.options(),
-                i.isDeferrable(),
-                i.classOptions(),
-                i.exclusionOperators(),
-                i.hasRecords());
+        return i.withParts(List.copyOf(parts)).withIsValid(true);
     }
 
     /// Other objects in an index's SQL may mean something else today.

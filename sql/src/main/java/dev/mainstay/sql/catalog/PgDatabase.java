@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param collate the locale of the default collation, unless there is an `icuLocale`
 /// @param ctype only shown
 /// @param collatorVersion the collator's version when the database was created or refreshed
+@Copyable
 public record PgDatabase(
         int oid,
         String name,
@@ -24,7 +26,7 @@ public record PgDatabase(
         String ctype,
         @Nullable String icuLocale,
         @Nullable String collatorVersion)
-        implements CatalogObject {
+        implements CatalogObject, PgDatabaseBuilder.With {
 
     @Override
     public Key key() {
@@ -36,31 +38,11 @@ public record PgDatabase(
     }
 
     public PgDatabase with(String newName, int newOwner) {
-        return new PgDatabase(
-                oid,
-                newName,
-                newOwner,
-                isTemplate,
-                allowsConnections,
-                connectionLimit,
-                collate,
-                ctype,
-                icuLocale,
-                collatorVersion);
+        return withName(newName).withOwner(newOwner);
     }
 
     public PgDatabase withAccess(boolean template, boolean allows, int limit) {
-        return new PgDatabase(
-                oid,
-                name,
-                owner,
-                template,
-                allows,
-                limit,
-                collate,
-                ctype,
-                icuLocale,
-                collatorVersion);
+        return withIsTemplate(template).withAllowsConnections(allows).withConnectionLimit(limit);
     }
 
     /// Returns the rules of the default collation.
@@ -73,17 +55,7 @@ public record PgDatabase(
     /// Returns the database with the version of this node's ICU.
     public PgDatabase refreshed() {
         var actual = collator().version();
-        return new PgDatabase(
-                oid,
-                name,
-                owner,
-                isTemplate,
-                allowsConnections,
-                connectionLimit,
-                collate,
-                ctype,
-                icuLocale,
-                actual.isEmpty() ? null : actual);
+        return withCollatorVersion(actual.isEmpty() ? null : actual);
     }
 
     /// Returns the value of `lc_collate` or `lc_ctype`.

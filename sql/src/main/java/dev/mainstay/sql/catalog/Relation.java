@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param version grows with each change of the descriptor
 /// @param references the objects that its SQL texts name, its own columns included
 /// @param triggers sorted by name
+@Copyable
 public record Relation(
         int oid,
         int namespace,
@@ -51,49 +53,30 @@ public record Relation(
         RowSecurity rowSecurity,
         Inheritance inheritance,
         TableFlags flags)
-        implements CatalogObject {
+        implements CatalogObject, RelationBuilder.With {
 
-    /// Creates a relation without triggers, and with the default replica identity.
-    public Relation(
-            int oid,
-            int namespace,
-            String name,
-            RelationKind kind,
-            int owner,
-            List<Column> columns,
-            List<Index> indexes,
-            List<Constraint> constraints,
-            int storage,
-            @Nullable String definition,
-            @Nullable Sequence sequence,
-            int rowType,
-            int rowArrayType,
-            long session,
-            boolean isUnlogged,
-            boolean isPopulated,
-            Map<String, String> options,
-            long version,
-            List<Reference> references) {
-        this(
+    /// Returns a new relation without columns or storage.
+    public static Relation of(int oid, int namespace, String name, RelationKind kind, int owner) {
+        return new Relation(
                 oid,
                 namespace,
                 name,
                 kind,
                 owner,
-                columns,
-                indexes,
-                constraints,
-                storage,
-                definition,
-                sequence,
-                rowType,
-                rowArrayType,
-                session,
-                isUnlogged,
-                isPopulated,
-                options,
-                version,
-                references,
+                List.of(),
+                List.of(),
+                List.of(),
+                0,
+                null,
+                null,
+                0,
+                0,
+                0,
+                false,
+                true,
+                Map.of(),
+                0,
+                List.of(),
                 List.of(),
                 ReplicaIdentity.DEFAULT,
                 RowSecurity.NONE,
@@ -114,6 +97,7 @@ public record Relation(
     ///
     /// @param ownerTable with `ownerColumn`, the column that owns the sequence, or 0
     /// @param first the first value under the current storage number; RESTART changes both
+    @Copyable
     public record Sequence(
             int type,
             long start,
@@ -125,7 +109,8 @@ public record Relation(
             int ownerTable,
             int ownerColumn,
             boolean isIdentity,
-            long first) {}
+            long first)
+            implements RelationSequenceBuilder.With {}
 
     public boolean isPartitioned() {
         return kind == RelationKind.PARTITIONED_TABLE;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isStandard whether it has a body of the SQL standard: RETURN or BEGIN ATOMIC
 /// @param references the objects that a standard body, defaults and types name
 /// @param aggregate null unless it is an aggregate, which has no body
+@Copyable
 public record Routine(
         int oid,
         int namespace,
@@ -43,7 +45,39 @@ public record Routine(
         boolean isStandard,
         List<Relation.Reference> references,
         @Nullable AggregateDefinition aggregate)
-        implements CatalogObject {
+        implements CatalogObject, RoutineBuilder.With {
+
+    public Routine {
+        parameters = List.copyOf(parameters);
+        references = List.copyOf(references);
+    }
+
+    /// Returns a new routine without oid, parameters or body, and with PostgreSQL's default
+    /// options.
+    public static Routine of(int namespace, String name, RoutineKind kind, int owner) {
+        return new Routine(
+                0,
+                namespace,
+                name,
+                kind,
+                owner,
+                "",
+                List.of(),
+                0,
+                false,
+                Volatility.VOLATILE,
+                false,
+                false,
+                false,
+                ParallelSafety.UNSAFE,
+                "",
+                "",
+                Map.of(),
+                "",
+                false,
+                List.of(),
+                null);
+    }
 
     /// A parameter, or a column of RETURNS TABLE.
     ///

@@ -1,13 +1,11 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.seed.Seed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The relations of `pg_catalog` and `information_schema`, as PostgreSQL's own catalog lists them.
@@ -69,20 +67,11 @@ final class SystemRelations {
     }
 
     private static Column column(Seed.Row row, boolean isNotNull, int dimensions) {
-        return new Column(
-                row.oid("attnum"),
-                row.text("attname"),
-                row.oid("atttypid"),
-                Integer.parseInt(row.text("atttypmod")),
-                isNotNull,
-                null,
-                IdentityKind.NONE,
-                false,
-                false,
-                null,
-                row.oid("attcollation"),
-                dimensions,
-                Map.of());
+        return Column.of(row.oid("attnum"), row.text("attname"), row.oid("atttypid"))
+                .withTypmod(Integer.parseInt(row.text("atttypmod")))
+                .withIsNotNull(isNotNull)
+                .withCollation(row.oid("attcollation"))
+                .withDimensions(dimensions);
     }
 
     private static Relation relation(
@@ -91,25 +80,14 @@ final class SystemRelations {
             List<Column> columns,
             @Nullable String definition,
             int rowType) {
-        return new Relation(
-                row.oid("oid"),
-                namespace,
-                row.text("relname"),
-                RelationKind.of(row.letter("relkind")),
-                BuiltInObjects.SUPERUSER,
-                List.copyOf(columns),
-                List.of(),
-                List.of(),
-                0,
-                definition,
-                null,
-                rowType,
-                0,
-                0,
-                false,
-                true,
-                Map.of(),
-                0,
-                List.of());
+        return Relation.of(
+                        row.oid("oid"),
+                        namespace,
+                        row.text("relname"),
+                        RelationKind.of(row.letter("relkind")),
+                        BuiltInObjects.SUPERUSER)
+                .withColumns(List.copyOf(columns))
+                .withDefinition(definition)
+                .withRowType(rowType);
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TriggerFiring;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isConstraint whether it is a constraint trigger, which can be deferred
 /// @param oldTable the name of the OLD transition table, or null; likewise `newTable`
 /// @param isInstead whether it is a view's INSTEAD OF trigger
+@Copyable
 public record Trigger(
         int oid,
         String name,
@@ -30,7 +32,8 @@ public record Trigger(
         boolean isDeferred,
         @Nullable String oldTable,
         @Nullable String newTable,
-        boolean isInstead) {
+        boolean isInstead)
+        implements TriggerBuilder.With {
 
     public static final int SUPPRESS_REDUNDANT_UPDATES = 1291;
     public static final int TSVECTOR_UPDATE = 3752;
@@ -60,22 +63,6 @@ public record Trigger(
     }
 
     public Trigger with(String name, @Nullable String condition, TriggerFiring enabled) {
-        return new Trigger(
-                oid,
-                name,
-                function,
-                isBefore,
-                isForEachRow,
-                events,
-                columns,
-                condition,
-                arguments,
-                enabled,
-                isConstraint,
-                isDeferrable,
-                isDeferred,
-                oldTable,
-                newTable,
-                isInstead);
+        return withName(name).withCondition(condition).withEnabled(enabled);
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param defaultText SQL
 /// @param references the objects that a domain's default (dependent 0) and checks name; empty if an
 ///   older build has stored the domain. A range has only its `subtype_diff` function here
+@Copyable
 public record UserType(
         int oid,
         int namespace,
@@ -32,29 +34,16 @@ public record UserType(
         @Nullable String defaultText,
         List<Check> checks,
         List<Relation.Reference> references)
-        implements CatalogObject {
+        implements CatalogObject, UserTypeBuilder.With {
+
+    public UserType {
+        labels = List.copyOf(labels);
+        checks = List.copyOf(checks);
+        references = List.copyOf(references);
+    }
 
     /// A domain's constraint: `expression` is SQL, in which VALUE is the value.
     public record Check(int oid, String name, String expression, boolean isValidated) {}
-
-    public UserType withReferences(List<Relation.Reference> named) {
-        return new UserType(
-                oid,
-                namespace,
-                name,
-                kind,
-                owner,
-                array,
-                labels,
-                base,
-                baseTypmod,
-                dimensions,
-                collation,
-                isNotNull,
-                defaultText,
-                checks,
-                List.copyOf(named));
-    }
 
     @Override
     public Key key() {
@@ -64,32 +53,23 @@ public record UserType(
     /// Returns a changed domain, without the references of a default or checks that are gone.
     public UserType withDomainRules(
             boolean isNotNull, @Nullable String defaultText, List<Check> checks) {
-        return new UserType(
-                oid,
-                namespace,
-                name,
-                kind,
-                owner,
-                array,
-                labels,
-                base,
-                baseTypmod,
-                dimensions,
-                collation,
-                isNotNull,
-                defaultText,
-                List.copyOf(checks),
-                references.stream()
-                        .filter(reference ->
-                                reference.dependent() == 0
-                                        ? defaultText != null
-                                        : checks.stream()
-                                                .anyMatch(check ->
-                                                        check.oid() == reference.dependent()))
-                        .toList());
+        return with().checks(checks)
+                .references(
+                        references.stream()
+                                .filter(reference ->
+                                        reference.dependent() == 0
+                                                ? defaultText != null
+                                                : checks.stream()
+                                                        .anyMatch(check ->
+                                                                check.oid()
+                                                                        == reference.dependent()))
+                                .toList())
+                .isNotNull(isNotNull)
+                .defaultText(defaultText)
+                .build();
     }
 
-    public UserType withChecks(List<Check> checks) {
+    public UserType withDomainChecks(List<Check> checks) {
         return withDomainRules(isNotNull, defaultText, checks);
     }
 }

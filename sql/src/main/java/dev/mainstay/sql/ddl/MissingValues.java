@@ -69,12 +69,7 @@ public final class MissingValues {
             var text = codec.format(codec.load(value.stored), Formats.DEFAULT);
             if (!text.equals(column.missing())) {
                 var draft = new RelationDraft(table);
-                draft.change(
-                        column,
-                        changed -> {
-                            changed.missing = text;
-                            return changed;
-                        });
+                draft.change(column, changed -> changed.withMissing(text));
                 // The value keeps its meaning, so readers and writers need not wait.
                 ddl.locks.lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
                 ddl.put(draft.build());

@@ -47,12 +47,12 @@ public final class RelationDraft {
     public int rowArrayType;
     public long session;
     public boolean isUnlogged;
-    public boolean isPopulated = true;
+    public boolean isPopulated;
     public Map<String, String> options = new LinkedHashMap<>();
-    public ReplicaIdentity replicaIdentity = ReplicaIdentity.DEFAULT;
-    public RowSecurity rowSecurity = RowSecurity.NONE;
+    public ReplicaIdentity replicaIdentity;
+    public RowSecurity rowSecurity;
 
-    public TableFlags flags = TableFlags.NONE;
+    public TableFlags flags;
 
     /// The fields of [Inheritance].
     public final List<Integer> parents = new ArrayList<>();
@@ -66,12 +66,7 @@ public final class RelationDraft {
 
     /// Starts a new relation.
     public RelationDraft(int oid, int namespace, String name, RelationKind kind, int owner) {
-        this.oid = oid;
-        this.namespace = namespace;
-        this.name = name;
-        this.kind = kind;
-        this.owner = owner;
-        this.version = 0;
+        this(Relation.of(oid, namespace, name, kind, owner));
     }
 
     public RelationDraft(Relation relation) {
@@ -117,7 +112,7 @@ public final class RelationDraft {
                 List.copyOf(columns),
                 partitionKey == null
                         ? List.copyOf(indexes)
-                        : indexes.stream().map(IndexDraft::withoutStorage).toList(),
+                        : indexes.stream().map(index -> index.withStorage(0)).toList(),
                 List.copyOf(constraints),
                 partitionKey == null ? storage : 0,
                 definition,
@@ -167,8 +162,8 @@ public final class RelationDraft {
         return !indexes.isEmpty() && indexes.getFirst().isPrimary() ? indexes.getFirst() : null;
     }
 
-    public void change(Column column, UnaryOperator<ColumnDraft> by) {
-        columns.set(column.number() - 1, by.apply(new ColumnDraft(column)).build());
+    public void change(Column column, UnaryOperator<Column> by) {
+        columns.set(column.number() - 1, by.apply(column));
     }
 
     /// Adds an index; the primary key's comes first.

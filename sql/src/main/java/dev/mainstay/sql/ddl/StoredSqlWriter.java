@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.deparse.Deparser;
@@ -128,10 +129,11 @@ public final class StoredSqlWriter {
     }
 
     /// Analyzes a column's default or, with `relation`, its generation expression.
-    public Stored value(Expression written, ColumnDraft column, @Nullable Relation relation) {
+    public Stored value(Expression written, Column column, @Nullable Relation relation) {
         var kind = relation == null ? DdlExpressionKind.DEFAULT : DdlExpressionKind.GENERATED;
         try {
-            return stored(analyze(written, relation, kind, column.type, column.typmod), relation);
+            return stored(
+                    analyze(written, relation, kind, column.type(), column.typmod()), relation);
         } catch (SqlException e) {
             if (e.state() != SqlState.CANNOT_COERCE) {
                 throw e;
@@ -141,7 +143,9 @@ public final class StoredSqlWriter {
                             SqlState.DATATYPE_MISMATCH,
                             "column \"%s\" is of type %s but default expression is of type %s"
                                     .formatted(
-                                            column.name, typeName(column.type), typeName(actual)))
+                                            column.name(),
+                                            typeName(column.type()),
+                                            typeName(actual)))
                     .withHint("You will need to rewrite or cast the expression.");
         }
     }

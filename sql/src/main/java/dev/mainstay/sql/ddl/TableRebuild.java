@@ -64,7 +64,7 @@ public final class TableRebuild {
 
     public Relation renumbered(RelationDraft draft) {
         draft.storage = ddl.newOid();
-        draft.indexes.replaceAll(index -> IndexDraft.renumbered(index, ddl));
+        draft.indexes.replaceAll(index -> IndexStorage.renumbered(index, ddl));
         return draft.build();
     }
 

@@ -9,8 +9,7 @@
 /// - A running statement: [DdlRunner], [DdlContext], [DdlStatement], [DdlErrors], [ObjectLocks],
 ///   [ObjectReferences], [TemporaryObjects].
 /// - Privileges: [DdlPermissions], [GrantList], [OwnerGrants].
-/// - Mutable descriptors: [RelationDraft], [ColumnDraft], [IndexDraft], [ConstraintDraft],
-///   [RoutineDraft].
+/// - Changing descriptors: [RelationDraft], [IndexStorage].
 /// - Names: [NameAvailability], [GeneratedNames], [RoutineNames], [SystemColumnNames].
 /// - Options: [StorageParameters], [DefinitionOptions], [StoredSettings].
 /// - Tables and their columns: [RelationKinds], [PartitionedTableRules], [ColumnTypes],

@@ -99,13 +99,7 @@ final class CallText {
                     expression = argument;
                 }
             }
-            keys.add(
-                    new Expr.SortKey(
-                            expression,
-                            key.operator(),
-                            key.equality(),
-                            key.isDescending(),
-                            key.areNullsFirst()));
+            keys.add(key.withExpression(expression));
         }
         return keys;
     }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.OperatorKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
@@ -25,6 +26,7 @@ public final class BuiltInOperators {
     /// @param left 0 for a prefix operator
     /// @param commutator,negator oids, or 0
     /// @param function the oid of the function that implements the operator
+    @Copyable
     public record Operator(
             int oid,
             int namespace,
@@ -37,7 +39,8 @@ public final class BuiltInOperators {
             int negator,
             int function,
             boolean canMerge,
-            boolean canHash) {
+            boolean canHash)
+            implements BuiltInOperatorsOperatorBuilder.With {
 
         /// Returns whether the operator is PostgreSQL's own, so that its name says what it does.
         public boolean isCore() {
@@ -45,21 +48,7 @@ public final class BuiltInOperators {
         }
 
         Operator inNamespace(int other) {
-            return other == namespace
-                    ? this
-                    : new Operator(
-                            oid,
-                            other,
-                            name,
-                            kind,
-                            left,
-                            right,
-                            result,
-                            commutator,
-                            negator,
-                            function,
-                            canMerge,
-                            canHash);
+            return other == namespace ? this : withNamespace(other);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param names empty if the parameters have no names
 /// @param defaults the SQL of the last IN parameters' defaults, in order
 /// @param source the key in [Builtins]
+@Copyable
 public record Procedure(
         int oid,
         int namespace,
@@ -30,7 +32,8 @@ public record Procedure(
         List<String> names,
         List<String> defaults,
         int returnType,
-        String source) {
+        String source)
+        implements ProcedureBuilder.With {
 
     public @Nullable Fn implementation() {
         return source.equals(RoutineCalls.SOURCE)
@@ -50,23 +53,6 @@ public record Procedure(
     }
 
     Procedure inNamespace(int other) {
-        return other == namespace
-                ? this
-                : new Procedure(
-                        oid,
-                        other,
-                        name,
-                        kind,
-                        isStrict,
-                        returnsSet,
-                        volatility,
-                        variadic,
-                        argumentTypes,
-                        allTypes,
-                        modes,
-                        names,
-                        defaults,
-                        returnType,
-                        source);
+        return other == namespace ? this : withNamespace(other);
     }
 }

@@ -92,14 +92,7 @@ final class DmlParser {
     }
 
     private static RangeVar withAlias(RangeVar table, String name) {
-        return new RangeVar(
-                table.catalogname(),
-                table.schemaname(),
-                table.relname(),
-                table.inh(),
-                table.relpersistence(),
-                new Alias(name, List.of()),
-                table.location());
+        return table.withAlias(new Alias(name, List.of()));
     }
 
     private static List<ResTarget> returning(Tokens t) {

@@ -135,15 +135,7 @@ final class FromParser {
         var point = asOf(t);
         var alias = alias(t);
         point = point == null ? asOf(t) : point;
-        var table =
-                new RangeVar(
-                        relation.catalogname(),
-                        relation.schemaname(),
-                        relation.relname(),
-                        relation.inh(),
-                        relation.relpersistence(),
-                        alias,
-                        relation.location());
+        var table = relation.withAlias(alias);
         if (point != null) {
             return new TableRef.RangeTableAsOf(table, point);
         }
@@ -267,14 +259,7 @@ final class FromParser {
             if (isWrapped) {
                 t.expect(RPAREN);
             }
-            return new RangeVar(
-                    table.catalogname(),
-                    table.schemaname(),
-                    table.relname(),
-                    false,
-                    table.relpersistence(),
-                    null,
-                    table.location());
+            return table.withInh(false).withAlias(null);
         }
         var table = NameParser.relation(t);
         t.accept(STAR);

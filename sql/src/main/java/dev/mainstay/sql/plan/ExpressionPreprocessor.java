@@ -187,14 +187,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
             case Expr.CaseValue _ -> operand;
             // In these two a CaseValue stands for their own operand, or for an element.
             case Expr.Case _ -> condition;
-            case Expr.CoerceArray e ->
-                    new Expr.CoerceArray(
-                            withOperand(operand, e.argument()),
-                            e.element(),
-                            e.type(),
-                            e.typmod(),
-                            e.form(),
-                            e.location());
+            case Expr.CoerceArray e -> e.withArgument(withOperand(operand, e.argument()));
             default -> ExprTree.map(condition, child -> withOperand(operand, child));
         };
     }

@@ -292,13 +292,7 @@ final class QueryPlanner {
         }
         var key = key(clauses.getFirst());
         var known = key.expression();
-        return List.of(
-                new Expr.SortKey(
-                        new Expr.Coalesce(known.type(), List.of(known), 0),
-                        key.operator(),
-                        key.equality(),
-                        key.isDescending(),
-                        key.areNullsFirst()));
+        return List.of(key.withExpression(new Expr.Coalesce(known.type(), List.of(known), 0)));
     }
 
     private Expr.SortKey key(Query.GroupClause clause) {

@@ -150,7 +150,9 @@ final class SortOrders {
                     break;
                 }
                 var column = columns.get(position);
-                keys.add(on(key, new Expr.Slot(0, position, column.type(), column.typmod())));
+                keys.add(
+                        key.withExpression(
+                                new Expr.Slot(0, position, column.type(), column.typmod())));
             }
             if (!keys.isEmpty()) {
                 translated.add(keys);
@@ -162,17 +164,9 @@ final class SortOrders {
     /// Replaces the slots of an order from [#bySlots] by these columns.
     static List<Expr.SortKey> byColumns(List<Expr.SortKey> order, List<Expr> columns) {
         return order.stream()
-                .map(key -> on(key, columns.get(((Expr.Slot) key.expression()).column())))
+                .map(key ->
+                        key.withExpression(columns.get(((Expr.Slot) key.expression()).column())))
                 .toList();
-    }
-
-    static Expr.SortKey on(Expr.SortKey key, Expr expression) {
-        return new Expr.SortKey(
-                expression,
-                key.operator(),
-                key.equality(),
-                key.isDescending(),
-                key.areNullsFirst());
     }
 
     /// Returns the key with the direction of `order`.

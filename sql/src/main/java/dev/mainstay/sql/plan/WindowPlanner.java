@@ -141,18 +141,7 @@ final class WindowPlanner {
     }
 
     private Query.Window frame(Query.Window window) {
-        return new Query.Window(
-                window.name(),
-                window.partitionBy(),
-                window.orderBy(),
-                window.mode(),
-                window.start(),
-                preprocessor.optional(window.startOffset()),
-                window.end(),
-                preprocessor.optional(window.endOffset()),
-                window.exclusion(),
-                window.hasFrame(),
-                window.base(),
-                window.isBetween());
+        return window.withStartOffset(preprocessor.optional(window.startOffset()))
+                .withEndOffset(preprocessor.optional(window.endOffset()));
     }
 }

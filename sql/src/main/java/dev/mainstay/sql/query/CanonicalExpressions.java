@@ -24,11 +24,8 @@ public final class CanonicalExpressions {
     private static Expr copy(Expr expression, int location, boolean keepsSqlSyntax) {
         return switch (expression) {
             case Expr.Const e -> new Expr.Const(e.type(), e.typmod(), e.value(), location);
-            case Expr.Var e ->
-                    new Expr.Var(
-                            e.entry(), e.attribute(), e.type(), e.typmod(), e.levelsUp(), location);
-            case Expr.SubLink e ->
-                    new Expr.SubLink(e.kind(), e.test(), e.query(), e.type(), e.typmod(), location);
+            case Expr.Var e -> e.withLocation(location);
+            case Expr.SubLink e -> e.withLocation(location);
             case Expr.Param e ->
                     new Expr.Param(e.number(), e.isExecution(), e.type(), e.typmod(), location);
             case Expr.FunctionCall e ->
@@ -43,42 +40,12 @@ public final class CanonicalExpressions {
                             e.arguments(),
                             null,
                             location);
-            case Expr.OperatorCall e ->
-                    new Expr.OperatorCall(
-                            e.kind(),
-                            e.operator(),
-                            e.function(),
-                            e.type(),
-                            e.arguments(),
-                            location);
-            case Expr.ScalarArrayCall e ->
-                    new Expr.ScalarArrayCall(
-                            e.operator(), e.function(), e.isAll(), e.scalar(), e.array(), location);
+            case Expr.OperatorCall e -> e.withLocation(location);
+            case Expr.ScalarArrayCall e -> e.withLocation(location);
             case Expr.Bool e -> new Expr.Bool(e.kind(), e.arguments(), location);
-            case Expr.AggregateCall e ->
-                    new Expr.AggregateCall(
-                            e.function(),
-                            e.type(),
-                            e.direct(),
-                            e.arguments(),
-                            e.order(),
-                            e.isDistinct(),
-                            e.filter(),
-                            e.isStar(),
-                            e.isVariadic(),
-                            e.levelsUp(),
-                            location);
+            case Expr.AggregateCall e -> e.withLocation(location);
             case Expr.Grouping e -> new Expr.Grouping(e.arguments(), e.levelsUp(), location);
-            case Expr.WindowCall e ->
-                    new Expr.WindowCall(
-                            e.function(),
-                            e.type(),
-                            e.arguments(),
-                            e.filter(),
-                            e.isStar(),
-                            e.isAggregate(),
-                            e.window(),
-                            location);
+            case Expr.WindowCall e -> e.withLocation(location);
             case Expr.Case e ->
                     new Expr.Case(e.operand(), e.whens(), e.otherwise(), e.type(), location);
             case Expr.Coalesce e -> new Expr.Coalesce(e.type(), e.arguments(), location);
@@ -91,16 +58,7 @@ public final class CanonicalExpressions {
                     new Expr.ArrayOf(
                             e.type(), e.elementType(), e.isNested(), e.elements(), location);
             case Expr.Row e -> new Expr.Row(e.type(), e.fields(), e.names(), location);
-            case Expr.Subscript e ->
-                    new Expr.Subscript(
-                            e.container(),
-                            e.upper(),
-                            e.lower(),
-                            e.isSlice(),
-                            e.value(),
-                            e.type(),
-                            e.typmod(),
-                            location);
+            case Expr.Subscript e -> e.withLocation(location);
             case Expr.Field e ->
                     new Expr.Field(e.row(), e.attribute(), e.type(), e.typmod(), location);
             case Expr.Relabel e ->

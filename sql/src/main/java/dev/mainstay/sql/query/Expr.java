@@ -1,5 +1,6 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueIdentity;
@@ -56,8 +57,9 @@ public sealed interface Expr {
     /// A column reference: column `attribute` of range table entry `entry` (from 1), in the query
     /// `levelsUp` levels further out. Attribute 0 is the whole row; negative attributes are system
     /// columns (-1 ctid, -2 xmin, -3 cmin, -4 xmax, -5 cmax, -6 tableoid).
+    @Copyable
     record Var(int entry, int attribute, int type, int typmod, int levelsUp, int location)
-            implements Expr {
+            implements Expr, ExprVarBuilder.With {
         public static final int TABLE_OID = -6;
     }
 
@@ -85,6 +87,7 @@ public sealed interface Expr {
     /// @param isVolatile whether the result may change from call to call within one statement
     /// @param arguments one for each parameter, with defaults filled in
     /// @param notation null if all arguments were written by position
+    @Copyable
     record FunctionCall(
             int function,
             int type,
@@ -96,7 +99,7 @@ public sealed interface Expr {
             List<Expr> arguments,
             @Nullable Notation notation,
             int location)
-            implements Expr {
+            implements Expr, ExprFunctionCallBuilder.With {
 
         /// Creates a call of a function that is neither volatile, variadic nor set-returning.
         public FunctionCall(
@@ -106,6 +109,7 @@ public sealed interface Expr {
     }
 
     /// An operator call: one argument for a prefix operator, else two.
+    @Copyable
     record OperatorCall(
             OperatorForm kind,
             int operator,
@@ -113,7 +117,7 @@ public sealed interface Expr {
             int type,
             List<Expr> arguments,
             int location)
-            implements Expr {
+            implements Expr, ExprOperatorCallBuilder.With {
         @Override
         public int typmod() {
             return kind == OperatorForm.NULLIF ? arguments.getFirst().typmod() : -1;
@@ -121,9 +125,10 @@ public sealed interface Expr {
     }
 
     /// `scalar operator ANY (array)`, or `ALL (array)` if `isAll`.
+    @Copyable
     record ScalarArrayCall(
             int operator, int function, boolean isAll, Expr scalar, Expr array, int location)
-            implements Expr {
+            implements Expr, ExprScalarArrayCallBuilder.With {
         @Override
         public int type() {
             return Oids.BOOL;
@@ -161,14 +166,16 @@ public sealed interface Expr {
 
     /// A subquery in an expression. `test` compares the left-hand side with the subquery's columns,
     /// which appear in `test` as execution [Param]s with negative numbers: -1 is the first column.
+    @Copyable
     record SubLink(
             SubLinkKind kind, @Nullable Expr test, Query query, int type, int typmod, int location)
-            implements Expr {}
+            implements Expr, ExprSubLinkBuilder.With {}
 
     /// An aggregate call. With `levelsUp` > 0 the aggregate belongs to an outer query.
     ///
     /// @param direct the direct arguments of an ordered-set aggregate
     /// @param isStar true for `count(*)`
+    @Copyable
     record AggregateCall(
             int function,
             int type,
@@ -181,23 +188,7 @@ public sealed interface Expr {
             boolean isVariadic,
             int levelsUp,
             int location)
-            implements Expr {
-
-        public AggregateCall withDirect(List<Expr> others) {
-            return new AggregateCall(
-                    function,
-                    type,
-                    others,
-                    arguments,
-                    order,
-                    isDistinct,
-                    filter,
-                    isStar,
-                    isVariadic,
-                    levelsUp,
-                    location);
-        }
-    }
+            implements Expr, ExprAggregateCallBuilder.With {}
 
     /// GROUPING(…); the arguments are expressions of GROUP BY.
     record Grouping(List<Expr> arguments, int levelsUp, int location) implements Expr {
@@ -209,6 +200,7 @@ public sealed interface Expr {
 
     /// A call with OVER, of a window function or an aggregate. `window` is an index into
     /// [Query#windows].
+    @Copyable
     record WindowCall(
             int function,
             int type,
@@ -218,7 +210,7 @@ public sealed interface Expr {
             boolean isAggregate,
             int window,
             int location)
-            implements Expr {}
+            implements Expr, ExprWindowCallBuilder.With {}
 
     /// CASE. If there is an `operand`, a [CaseValue] stands for the operand in each condition.
     record Case(
@@ -309,6 +301,7 @@ public sealed interface Expr {
 
     /// `a[1]`, `a[1:2]` or `j['x']`. With `value` it is an assignment to the element or slice, and
     /// the result is the whole new container. An omitted bound of a slice is null.
+    @Copyable
     record Subscript(
             Expr container,
             List<@Nullable Expr> upper,
@@ -318,7 +311,7 @@ public sealed interface Expr {
             int type,
             int typmod,
             int location)
-            implements Expr {}
+            implements Expr, ExprSubscriptBuilder.With {}
 
     /// `(row).field`, by attribute number from 1.
     record Field(Expr row, int attribute, int type, int typmod, int location) implements Expr {}
@@ -370,8 +363,9 @@ public sealed interface Expr {
             implements Expr {}
 
     /// A cast of an array that applies `element` to each element, for which a [CaseValue] stands.
+    @Copyable
     record CoerceArray(Expr argument, Expr element, int type, int typmod, Form form, int location)
-            implements Expr {}
+            implements Expr, ExprCoerceArrayBuilder.With {}
 
     /// A cast to a domain, which checks the domain's constraints.
     record CoerceToDomain(Expr argument, int type, int typmod, Form form, int location)
@@ -407,10 +401,12 @@ public sealed interface Expr {
             implements Expr {}
 
     /// One key of an ORDER BY; `operator` is the `<` or `>` that sorts, `equality` its `=`.
+    @Copyable
     record SortKey(
             Expr expression,
             int operator,
             int equality,
             boolean isDescending,
-            boolean areNullsFirst) {}
+            boolean areNullsFirst)
+            implements ExprSortKeyBuilder.With {}
 }

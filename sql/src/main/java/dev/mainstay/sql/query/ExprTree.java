@@ -196,26 +196,8 @@ public final class ExprTree {
 
     private static Expr call(Expr expression, UnaryOperator<Expr> by) {
         return switch (expression) {
-            case Expr.FunctionCall e ->
-                    new Expr.FunctionCall(
-                            e.function(),
-                            e.type(),
-                            e.typmod(),
-                            e.returnsSet(),
-                            e.isVariadic(),
-                            e.isVolatile(),
-                            e.form(),
-                            map(e.arguments(), by),
-                            e.notation(),
-                            e.location());
-            case Expr.OperatorCall e ->
-                    new Expr.OperatorCall(
-                            e.kind(),
-                            e.operator(),
-                            e.function(),
-                            e.type(),
-                            map(e.arguments(), by),
-                            e.location());
+            case Expr.FunctionCall e -> e.withArguments(map(e.arguments(), by));
+            case Expr.OperatorCall e -> e.withArguments(map(e.arguments(), by));
             case Expr.ScalarArrayCall e ->
                     new Expr.ScalarArrayCall(
                             e.operator(),
@@ -225,14 +207,7 @@ public final class ExprTree {
                             by.apply(e.array()),
                             e.location());
             case Expr.Bool e -> new Expr.Bool(e.kind(), map(e.arguments(), by), e.location());
-            case Expr.SubLink e ->
-                    new Expr.SubLink(
-                            e.kind(),
-                            optional(e.test(), by),
-                            e.query(),
-                            e.type(),
-                            e.typmod(),
-                            e.location());
+            case Expr.SubLink e -> e.withTest(optional(e.test(), by));
             case Expr.Grouping e ->
                     new Expr.Grouping(map(e.arguments(), by), e.levelsUp(), e.location());
             case Expr.SubPlan e ->
@@ -346,13 +321,7 @@ public final class ExprTree {
         }
         var mapped = new ArrayList<Expr.SortKey>(keys.size());
         for (var key : keys) {
-            mapped.add(
-                    new Expr.SortKey(
-                            by.apply(key.expression()),
-                            key.operator(),
-                            key.equality(),
-                            key.isDescending(),
-                            key.areNullsFirst()));
+            mapped.add(key.withExpression(by.apply(key.expression())));
         }
         return mapped;
     }

@@ -32,27 +32,9 @@ public final class LevelShift {
         int limit = isIncluding ? depth : depth + 1;
         var inner = ExprTree.map(expression, child -> raise(child, depth, isIncluding));
         return switch (inner) {
-            case Expr.Var e when e.levelsUp() >= limit ->
-                    new Expr.Var(
-                            e.entry(),
-                            e.attribute(),
-                            e.type(),
-                            e.typmod(),
-                            e.levelsUp() + by,
-                            e.location());
+            case Expr.Var e when e.levelsUp() >= limit -> e.withLevelsUp(e.levelsUp() + by);
             case Expr.AggregateCall e when e.levelsUp() >= limit ->
-                    new Expr.AggregateCall(
-                            e.function(),
-                            e.type(),
-                            e.direct(),
-                            e.arguments(),
-                            e.order(),
-                            e.isDistinct(),
-                            e.filter(),
-                            e.isStar(),
-                            e.isVariadic(),
-                            e.levelsUp() + by,
-                            e.location());
+                    e.withLevelsUp(e.levelsUp() + by);
             case Expr.Grouping e when e.levelsUp() >= limit ->
                     new Expr.Grouping(e.arguments(), e.levelsUp() + by, e.location());
             case Expr.SubLink e -> {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.FrameBound;
 import dev.mainstay.sql.kind.FrameExclusion;
 import dev.mainstay.sql.kind.FrameMode;
@@ -220,6 +221,7 @@ public final class Query {
     /// @param base the name of the window that this window extends; the clauses of the base are
     ///   copied here
     /// @param isBetween true if the frame was written with BETWEEN
+    @Copyable
     public record Window(
             @Nullable String name,
             List<GroupClause> partitionBy,
@@ -232,22 +234,11 @@ public final class Query {
             FrameExclusion exclusion,
             boolean hasFrame,
             @Nullable String base,
-            boolean isBetween) {
+            boolean isBetween)
+            implements QueryWindowBuilder.With {
 
         public Window withKeys(List<GroupClause> partition, List<GroupClause> order) {
-            return new Window(
-                    name,
-                    partition,
-                    order,
-                    mode,
-                    start,
-                    startOffset,
-                    end,
-                    endOffset,
-                    exclusion,
-                    hasFrame,
-                    base,
-                    isBetween);
+            return withPartitionBy(partition).withOrderBy(order);
         }
     }
 
@@ -286,11 +277,13 @@ public final class Query {
     ///
     /// @param indexes with `inference`, the candidate indexes; without it, the arbiter indexes,
     ///   where an empty list means all unique indexes
+    @Copyable
     public record OnConflict(
             boolean isUpdate,
             List<Integer> indexes,
             @Nullable Inference inference,
             List<Target> assignments,
             @Nullable Expr where,
-            int excludedEntry) {}
+            int excludedEntry)
+            implements QueryOnConflictBuilder.With {}
 }

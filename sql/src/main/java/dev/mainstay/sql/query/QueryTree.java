@@ -103,15 +103,12 @@ public final class QueryTree {
         var conflict = query.onConflict;
         if (conflict != null) {
             query.onConflict =
-                    new Query.OnConflict(
-                            conflict.isUpdate(),
-                            conflict.indexes(),
-                            conflict.inference(),
-                            conflict.assignments().stream()
-                                    .map(target -> target.with(by.apply(target.expression())))
-                                    .toList(),
-                            rewrite(conflict.where(), by),
-                            conflict.excludedEntry());
+                    conflict.withAssignments(
+                                    conflict.assignments().stream()
+                                            .map(target ->
+                                                    target.with(by.apply(target.expression())))
+                                            .toList())
+                            .withWhere(rewrite(conflict.where(), by));
         }
     }
 
@@ -136,19 +133,8 @@ public final class QueryTree {
     private static Query.Window rewrite(Query.Window window, UnaryOperator<Expr> by) {
         return window.startOffset() == null && window.endOffset() == null
                 ? window
-                : new Query.Window(
-                        window.name(),
-                        window.partitionBy(),
-                        window.orderBy(),
-                        window.mode(),
-                        window.start(),
-                        rewrite(window.startOffset(), by),
-                        window.end(),
-                        rewrite(window.endOffset(), by),
-                        window.exclusion(),
-                        window.hasFrame(),
-                        window.base(),
-                        window.isBetween());
+                : window.withStartOffset(rewrite(window.startOffset(), by))
+                        .withEndOffset(rewrite(window.endOffset(), by));
     }
 
     private static RangeEntry rewrite(RangeEntry entry, UnaryOperator<Expr> by) {

@@ -64,18 +64,8 @@ final class PartitionedKeys {
 
     private static Constraint inPartition(Reference reference, Relation leaf) {
         var key = reference.constraint();
-        return new Constraint(
-                key.oid(),
-                key.name(),
-                key.kind(),
-                ColumnMap.of(reference.child(), leaf).inChild(key.columns()),
-                key.index(),
-                null,
-                key.foreign(),
-                key.isDeferrable(),
-                key.isDeferred(),
-                key.isValidated(),
-                key.isNoInherit());
+        return key.withColumns(ColumnMap.of(reference.child(), leaf).inChild(key.columns()))
+                .withExpression(null);
     }
 
     /// Locks and returns the partition of a referenced table that would hold a key, or null if

@@ -76,7 +76,7 @@ public record Collator(
     /// Returns a type whose codec compares and hashes by this collator, and whose index keys sort
     /// by it.
     public PgType applyTo(PgType type) {
-        return isC() ? type : type.with(new CollatedCodec(type, this));
+        return isC() ? type : type.withCodec(new CollatedCodec(type, this));
     }
 
     public int compare(String a, String b) {

@@ -1,6 +1,9 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.kind.Copyable;
+
 /// The session settings that text input and output depend on.
+@Copyable
 public record Formats(
         DateStyle dateStyle,
         DateOrder dateOrder,
@@ -9,7 +12,8 @@ public record Formats(
         int extraFloatDigits,
         boolean isByteaHex,
         long nowMicros,
-        ObjectNames names) {
+        ObjectNames names)
+        implements FormatsBuilder.With {
 
     /// Creates formats that cannot resolve names for the reg* types.
     public Formats(
@@ -56,17 +60,4 @@ public record Formats(
     /// 2000-01-01 UTC.
     public static final Formats DEFAULT =
             new Formats(DateStyle.ISO, DateOrder.MDY, IntervalStyle.POSTGRES, Zone.UTC, 1, true, 0);
-
-    /// Returns a copy that resolves names through `others`.
-    public Formats withNames(ObjectNames others) {
-        return new Formats(
-                dateStyle,
-                dateOrder,
-                intervalStyle,
-                timeZone,
-                extraFloatDigits,
-                isByteaHex,
-                nowMicros,
-                others);
-    }
 }

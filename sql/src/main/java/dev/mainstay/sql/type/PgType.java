@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.kind.TypeKind;
 
@@ -8,6 +9,7 @@ import dev.mainstay.sql.kind.TypeKind;
 /// @param length in bytes; -1 for variable length, -2 for a C string
 /// @param relation the table of a composite type
 /// @param base the base type of a domain, with `baseTypmod`
+@Copyable
 public record PgType(
         int oid,
         int namespace,
@@ -23,7 +25,8 @@ public record PgType(
         int base,
         int baseTypmod,
         boolean isNotNull,
-        Codec codec) {
+        Codec codec)
+        implements PgTypeBuilder.With {
 
     /// Whether its values are [PgArray]s: arrays, int2vector and oidvector.
     public boolean isArray() {
@@ -32,59 +35,6 @@ public record PgType(
 
     /// Returns the same type under another qualified name.
     public PgType renamed(int newNamespace, String newName) {
-        return new PgType(
-                oid,
-                newNamespace,
-                newName,
-                kind,
-                length,
-                category,
-                isPreferred,
-                delimiter,
-                element,
-                array,
-                relation,
-                base,
-                baseTypmod,
-                isNotNull,
-                codec);
-    }
-
-    PgType with(Codec other) {
-        return new PgType(
-                oid,
-                namespace,
-                name,
-                kind,
-                length,
-                category,
-                isPreferred,
-                delimiter,
-                element,
-                array,
-                relation,
-                base,
-                baseTypmod,
-                isNotNull,
-                other);
-    }
-
-    public PgType withCodec(Codec other) {
-        return new PgType(
-                oid,
-                namespace,
-                name,
-                kind,
-                length,
-                category,
-                isPreferred,
-                delimiter,
-                element,
-                array,
-                relation,
-                base,
-                baseTypmod,
-                isNotNull,
-                other);
+        return withNamespace(newNamespace).withName(newName);
     }
 }

@@ -303,26 +303,17 @@ public final class SampleCatalog {
         }
 
         private Relation relation(RelationKind kind, @Nullable String definition) {
-            return new Relation(
-                    oid,
-                    2200,
-                    name,
-                    kind,
-                    10,
-                    columns,
-                    indexes,
-                    constraints,
-                    oid,
-                    definition,
-                    null,
-                    oid + 500,
-                    oid + 600,
-                    0,
-                    false,
-                    true,
-                    Map.of(),
-                    1,
-                    List.of());
+            return Relation.of(oid, 2200, name, kind, 10)
+                    .with()
+                    .columns(columns)
+                    .indexes(indexes)
+                    .constraints(constraints)
+                    .storage(oid)
+                    .definition(definition)
+                    .rowType(oid + 500)
+                    .rowArrayType(oid + 600)
+                    .version(1)
+                    .build();
         }
     }
 }

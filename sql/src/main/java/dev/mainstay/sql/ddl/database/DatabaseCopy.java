@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -69,11 +68,7 @@ final class DatabaseCopy {
     private Relation withRows(Relation relation) {
         var draft = new RelationDraft(relation);
         draft.storage = storage(relation.storage());
-        draft.indexes.replaceAll(index -> {
-            var moved = new IndexDraft(index);
-            moved.storage = storage(index.storage());
-            return moved.build();
-        });
+        draft.indexes.replaceAll(index -> index.withStorage(storage(index.storage())));
         var copy = draft.build();
         var env = ddl.context.env();
         if (relation.sequence() != null) {

@@ -62,21 +62,7 @@ public final class DomainTextRewrite {
             var text = deparser.expression(checks.get(checkOids.indexOf(check.oid())), null);
             written.add(new Check(check.oid(), check.name(), text, check.isValidated()));
         }
-        return new UserType(
-                domain.oid(),
-                domain.namespace(),
-                domain.name(),
-                domain.kind(),
-                domain.owner(),
-                domain.array(),
-                domain.labels(),
-                domain.base(),
-                domain.baseTypmod(),
-                domain.dimensions(),
-                domain.collation(),
-                domain.isNotNull(),
-                value == null ? null : deparser.expression(value, null),
-                written,
-                domain.references());
+        return domain.withDefaultText(value == null ? null : deparser.expression(value, null))
+                .withChecks(written);
     }
 }

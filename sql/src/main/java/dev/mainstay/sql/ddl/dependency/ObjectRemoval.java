@@ -305,19 +305,17 @@ public final class ObjectRemoval {
         new RowTypeUsers(ddl, draft.rowType).check(draft);
         draft.change(
                 draft.columns.get(number - 1),
-                column -> {
-                    column.isDropped = true;
-                    column.collation =
-                            Collation.isNew(column.collation)
-                                    ? Collation.DEFAULT
-                                    : column.collation;
-                    column.isNotNull = false;
-                    column.defaultText = null;
-                    column.identity = IdentityKind.NONE;
-                    column.isGenerated = false;
-                    column.missing = null;
-                    return column;
-                });
+                column ->
+                        column.withIsDropped(true)
+                                .withCollation(
+                                        Collation.isNew(column.collation())
+                                                ? Collation.DEFAULT
+                                                : column.collation())
+                                .withIsNotNull(false)
+                                .withDefaultText(null)
+                                .withIdentity(IdentityKind.NONE)
+                                .withIsGenerated(false)
+                                .withMissing(null));
         draft.refer(number, List.of());
     }
 
@@ -332,11 +330,7 @@ public final class ObjectRemoval {
                         var now = draft.columns.get(column.number() - 1);
                         draft.change(
                                 now,
-                                changed -> {
-                                    changed.defaultText = null;
-                                    changed.isGenerated = false;
-                                    return changed;
-                                });
+                                changed -> changed.withDefaultText(null).withIsGenerated(false));
                         draft.refer(column.number(), List.of());
                     }
                     return;
@@ -359,7 +353,7 @@ public final class ObjectRemoval {
             if (object instanceof UserType type
                     && type.checks().stream().anyMatch(check -> check.oid() == oid)) {
                 ddl.put(
-                        type.withChecks(
+                        type.withDomainChecks(
                                 type.checks().stream().filter(c -> c.oid() != oid).toList()));
                 return;
             }

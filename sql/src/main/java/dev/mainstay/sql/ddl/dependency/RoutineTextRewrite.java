@@ -5,7 +5,6 @@ import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.RoutineDraft;
 import dev.mainstay.sql.ddl.StandardBody;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.query.Expr;
@@ -46,7 +45,6 @@ final class RoutineTextRewrite {
     }
 
     Routine write(Routine routine, Deparser deparser) {
-        var draft = new RoutineDraft(routine);
         var parameters = new ArrayList<Parameter>();
         for (int i = 0; i < defaults.size(); i++) {
             var parameter = routine.parameters().get(i);
@@ -58,10 +56,10 @@ final class RoutineTextRewrite {
                             parameter.type(),
                             value == null ? null : deparser.expression(value, null)));
         }
-        draft.parameters = parameters;
-        if (routine.isStandard()) {
-            draft.source = StandardBody.write(body, StandardBody.isReturn(routine), deparser);
-        }
-        return draft.build();
+        var changed = routine.withParameters(parameters);
+        return routine.isStandard()
+                ? changed.withSource(
+                        StandardBody.write(body, StandardBody.isReturn(routine), deparser))
+                : changed;
     }
 }

@@ -17,10 +17,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.ColumnDraft;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.kind.TypeKind;
@@ -320,16 +317,13 @@ public final class StoredSqlRewrite {
             if (value == null || column.defaultText() == null) {
                 return column;
             }
-            var changed = new ColumnDraft(column);
-            changed.defaultText = deparser.expression(value.getFirst(), relation);
-            return changed.build();
+            return column.withDefaultText(deparser.expression(value.getFirst(), relation));
         });
         draft.constraints.replaceAll(constraint -> {
             var check = known.expressions.get(constraint.oid());
             return check == null
                     ? constraint
-                    : ConstraintDraft.withExpression(
-                            constraint, deparser.expression(check.getFirst(), relation));
+                    : constraint.withExpression(deparser.expression(check.getFirst(), relation));
         });
         draft.triggers.replaceAll(trigger -> {
             var condition = known.expressions.get(trigger.oid());
@@ -381,23 +375,11 @@ public final class StoredSqlRewrite {
             if (part.expression() == null) {
                 parts.add(part);
             } else {
-                parts.add(
-                        new Part(
-                                0,
-                                texts.get(next),
-                                part.type(),
-                                part.isDescending(),
-                                part.areNullsFirst(),
-                                part.operatorClass(),
-                                part.collation(),
-                                part.keyVersion(),
-                                part.collator()));
+                parts.add(part.withColumn(0).withExpression(texts.get(next)));
                 next++;
             }
         }
-        var changed = new IndexDraft(index);
-        changed.parts = parts;
-        changed.predicate = index.predicate() == null ? null : texts.getLast();
-        return changed.build();
+        return index.withParts(parts)
+                .withPredicate(index.predicate() == null ? null : texts.getLast());
     }
 }

@@ -15,8 +15,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.ColumnDraft;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.ObjectReferences;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.txn.Isolation;
@@ -69,11 +67,10 @@ public final class CatalogRepair {
             return;
         }
         var draft = new RelationDraft(table);
-        draft.indexes.replaceAll(index -> {
-            var changed = new IndexDraft(index);
-            changed.isValid &= index.oid() != oid || !KeyVersions.isOutdated(index, catalog);
-            return changed.build();
-        });
+        draft.indexes.replaceAll(index ->
+                index.oid() == oid && KeyVersions.isOutdated(index, catalog)
+                        ? index.withIsValid(false)
+                        : index);
         transaction.tables().lock(table.oid(), TableLockMode.SHARE, LockWait.BLOCK);
         editor.put(draft.build());
     }
@@ -186,12 +183,10 @@ public final class CatalogRepair {
         if (draft.definition != null) {
             draft.definition = named.matcher(draft.definition).replaceAll(qualifier);
         }
-        draft.columns.replaceAll(column -> {
-            var changed = new ColumnDraft(column);
-            if (changed.defaultText != null) {
-                changed.defaultText = named.matcher(changed.defaultText).replaceAll(qualifier);
-            }
-            return changed.build();
-        });
+        draft.columns.replaceAll(column ->
+                column.defaultText() == null
+                        ? column
+                        : column.withDefaultText(
+                                named.matcher(column.defaultText()).replaceAll(qualifier)));
     }
 }

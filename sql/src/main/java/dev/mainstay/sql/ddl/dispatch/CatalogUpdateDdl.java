@@ -8,7 +8,6 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.database.DatabaseOptions;
@@ -115,10 +114,9 @@ final class CatalogUpdateDdl {
                         && (constraint.foreign() != null
                                 || constraint.kind() == ConstraintKind.CHECK)) {
                     ddl.lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
-                    var changed = new ConstraintDraft(constraint);
-                    changed.isValidated = false;
+                    var changed = constraint.withIsValidated(false);
                     var draft = new RelationDraft(table);
-                    draft.constraints.set(table.constraints().indexOf(constraint), changed.build());
+                    draft.constraints.set(table.constraints().indexOf(constraint), changed);
                     ddl.put(draft.build());
                     return;
                 }

@@ -10,7 +10,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.dependency.DropPlan;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
@@ -58,7 +58,7 @@ public final class ConcurrentIndexes {
                 });
         if (isBegun) {
             steps.build();
-            steps.change(index -> index.isValid = true);
+            steps.change(index -> index.withIsValid(true));
         }
     }
 
@@ -100,7 +100,7 @@ public final class ConcurrentIndexes {
         var plan = new DropPlan(ddl.view());
         var _ = plan.collect(targets);
         plan.report(targets, DropBehavior.RESTRICT, (_, _) -> {});
-        var _ = IndexPhases.change(ddl, table, oid, index -> index.isValid = false);
+        var _ = IndexPhases.change(ddl, table, oid, index -> index.withIsValid(false));
         return oid;
     }
 
@@ -186,14 +186,14 @@ public final class ConcurrentIndexes {
 
     private static int storeCopy(Relation table, Index index, DdlStatement ddl) {
         int copyOid = ddl.newOid();
-        var copy = new IndexDraft(IndexDraft.updated(index, ddl));
-        copy.name = freeName(ddl, table, index, "ccnew");
-        copy.useNewStorage(copyOid, ddl);
-        copy.isPrimary = false;
-        copy.isReady = false;
-        copy.isValid = false;
+        var copy = IndexStorage.updated(index, ddl).withName(freeName(ddl, table, index, "ccnew"));
+        copy =
+                IndexStorage.withNew(copy, copyOid, ddl)
+                        .withIsPrimary(false)
+                        .withIsReady(false)
+                        .withIsValid(false);
         var draft = new RelationDraft(table);
-        draft.add(copy.as(copyOid));
+        draft.add(copy.withOid(copyOid));
         for (var used : table.references()) {
             if (used.dependent() == index.oid()) {
                 draft.references.add(
@@ -217,19 +217,19 @@ public final class ConcurrentIndexes {
         if (original == null) {
             throw IndexPhases.disturbed();
         }
-        var rebuilt = new IndexDraft(original);
-        rebuilt.storage = copy.storage();
-        rebuilt.parts = copy.parts();
-        rebuilt.hasRecords = copy.hasRecords();
-        rebuilt.isReady = true;
-        rebuilt.isValid = true;
-        var old = new IndexDraft(original);
-        old.name = freeName(ddl, table, original, "ccold");
-        old.isPrimary = false;
-        old.isValid = false;
+        var rebuilt =
+                original.withStorage(copy.storage())
+                        .withParts(copy.parts())
+                        .withHasRecords(copy.hasRecords())
+                        .withIsReady(true)
+                        .withIsValid(true);
+        var old =
+                original.withName(freeName(ddl, table, original, "ccold"))
+                        .withIsPrimary(false)
+                        .withIsValid(false);
         var draft = new RelationDraft(table);
-        draft.indexes.set(table.indexes().indexOf(original), rebuilt.build());
-        draft.indexes.set(table.indexes().indexOf(copy), old.as(copy.oid()));
+        draft.indexes.set(table.indexes().indexOf(original), rebuilt);
+        draft.indexes.set(table.indexes().indexOf(copy), old.withOid(copy.oid()));
         ddl.put(draft.build());
     }
 }

@@ -5,7 +5,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.error.SqlException;
@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The transactions that build or drop one index while its table is in use.
@@ -141,19 +142,18 @@ final class IndexPhases {
                 .withDetail("The statement lost its table lock when the leader changed.");
     }
 
-    void change(Consumer<IndexDraft> change) {
+    void change(UnaryOperator<Index> change) {
         run((ddl, table, _) -> {
             var _ = change(ddl, table, indexOid, change);
         });
     }
 
     /// Stores a table with a changed index, and returns the table.
-    static Relation change(DdlStatement ddl, Relation table, int oid, Consumer<IndexDraft> change) {
+    static Relation change(DdlStatement ddl, Relation table, int oid, UnaryOperator<Index> change) {
         var known = Objects.requireNonNull(table.index(oid));
-        var index = new IndexDraft(known);
-        change.accept(index);
+
         var draft = new RelationDraft(table);
-        draft.indexes.set(table.indexes().indexOf(known), index.build());
+        draft.indexes.set(table.indexes().indexOf(known), change.apply(known));
         var changed = draft.build();
         ddl.put(changed);
         return changed;
@@ -204,10 +204,7 @@ final class IndexPhases {
                         ddl,
                         table,
                         indexOid,
-                        index -> {
-                            index.useNewStorage(ddl.newOid(), ddl);
-                            index.isReady = true;
-                        });
+                        index -> IndexStorage.withNew(index, ddl.newOid(), ddl).withIsReady(true));
         var transactions = ddl.context.transactions();
         var snapshot =
                 transactions.exported(transactions.exportSnapshot(ddl.context.transaction()));
@@ -227,7 +224,7 @@ final class IndexPhases {
     /// Drops an index that is no longer valid.
     void drop() {
         await(TableLockMode.AWAIT_ALL, "waiting for readers before marking dead");
-        change(index -> index.isReady = false);
+        change(index -> index.withIsReady(false));
         await(TableLockMode.AWAIT_ALL, "waiting for readers before dropping");
         run((ddl, _, _) -> new ObjectRemoval(ddl).dropUnusedIndex(indexOid));
     }

@@ -12,16 +12,13 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
-import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.RelationKinds;
@@ -166,10 +163,10 @@ final class RenameDdl {
     private void renameIndex(Relation table, Index index, String name) {
         var draft = new RelationDraft(table);
         draft.indexes.replaceAll(
-                known -> known.oid() == index.oid() ? IndexDraft.named(known, name) : known);
+                known -> known.oid() == index.oid() ? known.withName(name) : known);
         draft.constraints.replaceAll(known ->
                 known.kind() != ConstraintKind.FOREIGN_KEY && known.index() == index.oid()
-                        ? ConstraintDraft.named(known, name)
+                        ? known.withName(name)
                         : known);
         // A function's body may name the constraint in ON CONFLICT.
         if (ddl.view().mentioning(table.oid()).stream().anyMatch(Routine.class::isInstance)) {
@@ -263,7 +260,7 @@ final class RenameDdl {
         }
         var draft = new RelationDraft(relation);
         draft.constraints.replaceAll(
-                known -> known.name().equals(old) ? ConstraintDraft.named(known, name) : known);
+                known -> known.name().equals(old) ? known.withName(name) : known);
         ddl.put(draft.build());
     }
 
@@ -312,20 +309,7 @@ final class RenameDdl {
                     SqlState.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
         }
         new RolePermissions(ddl).checkRename(role);
-        ddl.put(
-                new Role(
-                        role.oid(),
-                        name,
-                        role.isSuperuser(),
-                        role.canLogin(),
-                        role.inherits(),
-                        role.createsRoles(),
-                        role.createsDatabases(),
-                        role.replicates(),
-                        role.bypassesRowSecurity(),
-                        role.connectionLimit(),
-                        role.password(),
-                        role.validUntil()));
+        ddl.put(role.withName(name));
     }
 
     /// Returns the composite type with this name, which the user must own.
@@ -363,22 +347,7 @@ final class RenameDdl {
     }
 
     private static UserType moved(UserType type, int namespace, String name) {
-        return new UserType(
-                type.oid(),
-                namespace,
-                name,
-                type.kind(),
-                type.owner(),
-                type.array(),
-                type.labels(),
-                type.base(),
-                type.baseTypmod(),
-                type.dimensions(),
-                type.collation(),
-                type.isNotNull(),
-                type.defaultText(),
-                type.checks(),
-                type.references());
+        return type.withNamespace(namespace).withName(name);
     }
 
     private void domainConstraint(RenameStmt statement) {
@@ -407,7 +376,7 @@ final class RenameDdl {
                                                 check.isValidated())
                                         : check)
                         .toList();
-        ddl.put(domain.withChecks(checks));
+        ddl.put(domain.withDomainChecks(checks));
     }
 
     void run(AlterObjectSchemaStmt statement) {

@@ -15,7 +15,7 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
@@ -75,18 +75,17 @@ public final class CreateIndex {
                 statement.indexIncludingParams().stream().map(CreateIndex::includedName).toList();
         var index =
                 define(
-                        draft,
-                        method,
-                        statement.indexParams(),
-                        included,
-                        statement.whereClause(),
-                        statement.options());
-        index.isUnique = statement.unique();
-        index.areNullsDistinct = !statement.nullsNotDistinct();
-        index.isReady = !isDeferred;
-        index.isValid = !isDeferred;
-        index.name = given == null ? name(index.build(), table) : given;
-        var made = index.build();
+                                draft,
+                                method,
+                                statement.indexParams(),
+                                included,
+                                statement.whereClause(),
+                                statement.options())
+                        .withIsUnique(statement.unique())
+                        .withAreNullsDistinct(!statement.nullsNotDistinct())
+                        .withIsReady(!isDeferred)
+                        .withIsValid(!isDeferred);
+        var made = index.withName(given == null ? name(index, table) : given);
         draft.add(made);
         var changed = draft.build();
         ddl.put(changed);
@@ -119,7 +118,7 @@ public final class CreateIndex {
     }
 
     /// Returns a new index without a name, and adds the references of its SQL to the table.
-    IndexDraft define(
+    Index define(
             RelationDraft table,
             IndexMethod method,
             List<IndexElem> elements,
@@ -137,31 +136,37 @@ public final class CreateIndex {
                     SqlState.TOO_MANY_COLUMNS,
                     "cannot use more than " + COLUMNS_MAX + " columns in an index");
         }
-        var index = new IndexDraft(ddl.newOid());
+        var index = Index.of(ddl.newOid());
         var references = new ArrayList<Reference>();
         var parts = new ArrayList<Part>();
         var classOptions = new ArrayList<Map<String, String>>();
         for (var element : elements) {
-            parts.add(part(table, method, element, index.oid, references));
+            parts.add(part(table, method, element, index.oid(), references));
             classOptions.add(
                     OperatorClasses.options(
                             parts.getLast().operatorClass(), element.opclassopts()));
         }
-        index.method = method.label();
-        index.classOptions =
-                classOptions.stream().allMatch(Map::isEmpty) ? List.of() : classOptions;
-        index.parts = parts;
-        index.included = included.stream().map(name -> column(table, name).number()).toList();
+        index =
+                index.withMethod(method.label())
+                        .withClassOptions(
+                                classOptions.stream().allMatch(Map::isEmpty)
+                                        ? List.of()
+                                        : classOptions)
+                        .withParts(parts)
+                        .withIncluded(
+                                included.stream()
+                                        .map(name -> column(table, name).number())
+                                        .toList());
         if (where != null) {
             var condition =
                     new StoredSqlWriter(ddl)
                             .condition(where, table.build(), DdlExpressionKind.INDEX_PREDICATE);
             checkImmutable(condition, "index predicate", table.owner);
-            index.predicate = condition.text();
-            references.addAll(condition.references(index.oid, table.oid));
+            index = index.withPredicate(condition.text());
+            references.addAll(condition.references(index.oid(), table.oid));
         }
-        index.useNewStorage(index.oid, ddl);
-        index.options = StorageParameters.ofIndex(method).read(options);
+        index = IndexStorage.withNew(index, index.oid(), ddl);
+        index = index.withOptions(StorageParameters.ofIndex(method).read(options));
         table.references.addAll(references);
         return index;
     }

@@ -3,7 +3,6 @@ package dev.mainstay.sql.ddl.index;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -61,27 +60,26 @@ public final class ExclusionDdl {
         var operators = new ArrayList<Integer>();
         for (int i = 0; i < elements.size(); i++) {
             operators.add(
-                    operator(constraint.exclusions().get(i).operator(), index.parts.get(i), ddl));
+                    operator(constraint.exclusions().get(i).operator(), index.parts().get(i), ddl));
         }
-        index.exclusionOperators = operators;
-        index.isDeferrable = constraint.attributes().deferrable();
         var given = constraint.conname();
-        index.name =
+        var name =
                 given == null
                         ? naming.relation(
                                 table.name,
-                                GeneratedNames.columns(
-                                        IndexColumns.names(table.build(), index.build())),
+                                GeneratedNames.columns(IndexColumns.names(table.build(), index)),
                                 "excl",
                                 table.namespace,
                                 true)
                         : new KeyConstraintDdl(ddl, naming).reserve(table, given);
-        var made = index.build();
+        var made =
+                index.withName(name)
+                        .withExclusionOperators(operators)
+                        .withIsDeferrable(constraint.attributes().deferrable());
         table.add(made);
-        var added = new ConstraintDraft(ddl.newOid(), made.name(), ConstraintKind.EXCLUSION);
-        added.columns = made.parts().stream().map(Index.Part::column).toList();
-        added.index = made.oid();
-        table.constraints.add(added.with(constraint.attributes()).build());
+        table.constraints.add(
+                KeyConstraintDdl.enforcedBy(
+                        made, ddl.newOid(), ConstraintKind.EXCLUSION, constraint.attributes()));
         return made;
     }
 

@@ -13,7 +13,6 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.Notice;
@@ -152,10 +151,9 @@ public final class FunctionIndexes {
 
     private void invalidate(Relation table, Index index, String failure) {
         ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
-        var invalid = new IndexDraft(index);
-        invalid.isValid = false;
+        var invalid = index.withIsValid(false);
         var draft = new RelationDraft(table);
-        draft.indexes.set(table.indexes().indexOf(index), invalid.build());
+        draft.indexes.set(table.indexes().indexOf(index), invalid);
         ddl.put(draft.build());
         ddl.warn(
                 SqlState.WARNING,

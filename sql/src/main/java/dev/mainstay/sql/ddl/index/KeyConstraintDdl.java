@@ -1,15 +1,15 @@
 package dev.mainstay.sql.ddl.index;
 
+import dev.mainstay.sql.ast.TableElement;
+import dev.mainstay.sql.ast.TableElement.Attributes;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
-import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
@@ -33,7 +33,7 @@ public final class KeyConstraintDdl {
 
     /// @param columns the key's columns: those that the constraint names, or the column that it is
     ///   written on
-    public record KeySpec(Constraint constraint, List<String> columns) {
+    public record KeySpec(TableElement.Constraint constraint, List<String> columns) {
 
         boolean isPrimary() {
             return constraint.contype() == ConstrType.PRIMARY;
@@ -81,27 +81,13 @@ public final class KeyConstraintDdl {
         }
     }
 
-    private static Constraint named(Constraint constraint, Constraint by) {
-        return new Constraint(
-                constraint.contype(),
-                by.conname(),
-                constraint.rawExpr(),
-                constraint.generatedWhen(),
-                constraint.keys(),
-                constraint.including(),
-                constraint.exclusions(),
-                constraint.options(),
-                constraint.indexname(),
-                constraint.indexspace(),
-                constraint.accessMethod(),
-                constraint.whereClause(),
-                constraint.nullsNotDistinct(),
-                constraint.fk(),
-                constraint.attributes(),
-                constraint.location());
+    private static TableElement.Constraint named(
+            TableElement.Constraint constraint, TableElement.Constraint by) {
+        return constraint.withConname(by.conname());
     }
 
-    private static SqlException twoPrimaryKeys(RelationDraft table, Constraint constraint) {
+    private static SqlException twoPrimaryKeys(
+            RelationDraft table, TableElement.Constraint constraint) {
         return DdlErrors.invalidTable(
                         "multiple primary keys for table \"" + table.name + "\" are not allowed")
                 .at(constraint.location() + 1);
@@ -130,7 +116,7 @@ public final class KeyConstraintDdl {
     }
 
     /// Adds a key to an existing table. Returns its index, which the caller must fill.
-    public Index addToExisting(RelationDraft table, Constraint constraint) {
+    public Index addToExisting(RelationDraft table, TableElement.Constraint constraint) {
         var key = new KeySpec(constraint, constraint.keys());
         if (key.isPrimary()) {
             for (var name : key.columns) {
@@ -157,7 +143,7 @@ public final class KeyConstraintDdl {
         for (var name : key.columns) {
             var column = column(table, name);
             if (key.isPrimary() && !column.isNotNull()) {
-                table.change(column, draft -> draft.withNotNull(true));
+                table.change(column, draft -> draft.withIsNotNull(true));
             }
             parts.add(
                     new Part(
@@ -177,26 +163,31 @@ public final class KeyConstraintDdl {
         }
         var included = new ArrayList<Integer>();
         constraint.including().forEach(name -> included.add(column(table, name).number()));
-        var index = new IndexDraft(ddl.newOid());
-        index.name = name(table, key);
-        index.parts = parts;
-        index.included = included;
-        index.isUnique = true;
-        index.isPrimary = key.isPrimary();
-        index.areNullsDistinct = !constraint.nullsNotDistinct();
-        index.options = StorageParameters.INDEX.read(constraint.options());
-        index.isDeferrable = constraint.attributes().deferrable();
-        var made = index.build();
+        var made =
+                Index.of(ddl.newOid())
+                        .withName(name(table, key))
+                        .withParts(parts)
+                        .withIncluded(included)
+                        .withIsUnique(true)
+                        .withIsPrimary(key.isPrimary())
+                        .withAreNullsDistinct(!constraint.nullsNotDistinct())
+                        .withOptions(StorageParameters.INDEX.read(constraint.options()))
+                        .withIsDeferrable(constraint.attributes().deferrable());
         table.add(made);
-        var added =
-                new ConstraintDraft(
-                        ddl.newOid(),
-                        made.name(),
-                        key.isPrimary() ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE);
-        added.columns = parts.stream().map(Part::column).toList();
-        added.index = made.oid();
-        table.constraints.add(added.with(constraint.attributes()).build());
+        var kind = key.isPrimary() ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE;
+        table.constraints.add(enforcedBy(made, ddl.newOid(), kind, constraint.attributes()));
         return made;
+    }
+
+    /// Returns the constraint that an index enforces, under the index's name.
+    public static Constraint enforcedBy(
+            Index index, int oid, ConstraintKind kind, Attributes attributes) {
+        return Constraint.of(oid, index.name(), kind)
+                .withColumns(index.parts().stream().map(Part::column).toList())
+                .withIndex(index.oid())
+                .withIsDeferrable(attributes.deferrable())
+                .withIsDeferred(attributes.initdeferred())
+                .withIsValidated(!attributes.skipValidation());
     }
 
     private static Column column(RelationDraft table, String name) {

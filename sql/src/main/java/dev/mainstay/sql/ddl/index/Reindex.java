@@ -4,7 +4,7 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.error.SqlException;
@@ -110,22 +110,20 @@ public final class Reindex {
         return primary.parts().stream().allMatch(part -> part.collator().isCurrent())
                 && ddl.rewrite()
                         .hasRowsInPlace(
-                                ddl.rewriteContext(), table, IndexDraft.updated(primary, ddl));
+                                ddl.rewriteContext(), table, IndexStorage.updated(primary, ddl));
     }
 
     private void build(Relation table, List<Index> indexes) {
         var draft = new RelationDraft(table);
         var replaced = new ArrayList<Index>();
         for (var index : indexes) {
-            var updated = IndexDraft.updated(index, ddl);
+            var updated = IndexStorage.updated(index, ddl);
             if (table.isPartitioned()) {
                 // Such an index has no entries, and is invalid while a partition lacks it.
-                var pattern = new IndexDraft(updated);
-                pattern.isValid = index.isValid();
-                updated = pattern.build();
+                updated = updated.withIsValid(index.isValid());
             } else if (!index.holdsRows()) {
                 replaced.add(index);
-                updated = IndexDraft.renumbered(index, ddl);
+                updated = IndexStorage.renumbered(index, ddl);
             } else if (!hasRowsInPlace(table, index)) {
                 ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
                 ddl.checkUnused(table, "REINDEX");

@@ -221,7 +221,7 @@ public final class OwnershipDdl {
         if (type != null) {
             ddl.permissions().checkOwner(type);
             ddl.permissions().checkNewOwner(owner, type.namespace());
-            ddl.put(withOwner(type, owner));
+            ddl.put(type.withOwner(owner));
             return;
         }
         int oid = TypeResolver.resolve(written, ddl.view()).type();
@@ -233,25 +233,6 @@ public final class OwnershipDdl {
         ddl.permissions().checkTypeOwner(oid, relation.owner());
         ddl.permissions().checkNewOwner(owner, relation.namespace());
         new SequenceDdl(ddl).changeOwner(relation, owner);
-    }
-
-    private static UserType withOwner(UserType type, int owner) {
-        return new UserType(
-                type.oid(),
-                type.namespace(),
-                type.name(),
-                type.kind(),
-                owner,
-                type.array(),
-                type.labels(),
-                type.base(),
-                type.baseTypmod(),
-                type.dimensions(),
-                type.collation(),
-                type.isNotNull(),
-                type.defaultText(),
-                type.checks(),
-                type.references());
     }
 
     /// REASSIGN OWNED.
@@ -288,7 +269,7 @@ public final class OwnershipDdl {
                         new SubscriptionDdl(ddl).changeOwner(s.name(), to);
                 case TextSearchObject s when s.owner() == from ->
                         ddl.put(s.with(s.namespace(), s.name(), to));
-                case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
+                case UserType t when t.owner() == from -> ddl.put(t.withOwner(to));
                 case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}
             }

@@ -4,7 +4,6 @@ import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.RoutineDraft;
 import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.error.SqlException;
@@ -23,9 +22,7 @@ public final class AlterRoutine {
         var routine = getOwned(type, object);
         ddl.locks.lockExclusively(routine);
         ddl.permissions().checkCreate(routine.namespace());
-        var draft = new RoutineDraft(routine);
-        draft.name = name;
-        put(draft);
+        put(routine.withName(name));
     }
 
     public void move(ObjectType type, ObjectWithArgs object, int namespace) {
@@ -33,9 +30,7 @@ public final class AlterRoutine {
         ddl.permissions().checkCreate(namespace);
         if (routine.namespace() != namespace) {
             ddl.locks.lockExclusively(routine);
-            var draft = new RoutineDraft(routine);
-            draft.namespace = namespace;
-            put(draft);
+            put(routine.withNamespace(namespace));
         }
     }
 
@@ -46,9 +41,7 @@ public final class AlterRoutine {
     }
 
     public void changeOwner(Routine routine, int owner) {
-        var draft = new RoutineDraft(routine);
-        draft.owner = owner;
-        ddl.put(draft.build());
+        ddl.put(routine.withOwner(owner));
     }
 
     private Routine getOwned(ObjectType type, ObjectWithArgs object) {
@@ -58,8 +51,7 @@ public final class AlterRoutine {
     }
 
     /// Stores the renamed or moved routine, and rewrites the stored SQL that names it.
-    private void put(RoutineDraft draft) {
-        var moved = draft.build();
+    private void put(Routine moved) {
         for (var other : ddl.view().routines(moved.name())) {
             if (other.namespace() == moved.namespace()
                     && other.inputTypes().equals(moved.inputTypes())) {

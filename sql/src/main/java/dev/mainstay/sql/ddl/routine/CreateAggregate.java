@@ -64,7 +64,7 @@ public final class CreateAggregate {
         checkRequiredOptions();
         var draft = routines.draft(statement.defnames(), RoutineKind.AGGREGATE, parameters());
         inputs = draft.build().inputTypes();
-        draft.parallel = parallel();
+        draft.parallel(parallel());
         var plain = implementation(PLAIN);
         var moving = options.has("mstype") ? implementation(MOVING) : null;
         if (moving != null && moving.result != plain.result) {
@@ -73,7 +73,7 @@ public final class CreateAggregate {
                             .formatted(name(moving.result), name(plain.result)));
         }
         int state = plain.implementation.stateType();
-        draft.aggregate =
+        draft.aggregate(
                 new AggregateDefinition(
                         plain.implementation,
                         moving == null ? null : moving.implementation,
@@ -85,7 +85,7 @@ public final class CreateAggregate {
                                 "deserialfunc",
                                 "deserialization",
                                 List.of(Oids.BYTEA, Oids.INTERNAL)),
-                        sortOperator());
+                        sortOperator()));
         if (!RoutineSignatures.isDeducible(plain.result, inputs)) {
             throw new SqlException(SqlState.DATATYPE_MISMATCH, "cannot determine result data type");
         }
@@ -93,12 +93,12 @@ public final class CreateAggregate {
             throw invalid("unsafe use of pseudo-type \"internal\"");
         }
         checkRunnable(plain.implementation);
-        draft.returnType = plain.result;
-        draft.language = "internal";
-        draft.source = "aggregate_dummy";
-        draft.volatility = Volatility.IMMUTABLE;
-        draft.cost = "1";
-        draft.references = references;
+        draft.returnType(plain.result)
+                .language("internal")
+                .source("aggregate_dummy")
+                .volatility(Volatility.IMMUTABLE)
+                .cost("1")
+                .references(references);
         RoutineSignatures.check(draft.build(), ddl.view());
         routines.store(draft, statement.replace());
     }

@@ -13,9 +13,9 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
+import dev.mainstay.sql.catalog.RoutineBuilder;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.RoutineDraft;
 import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.StandardBody;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
@@ -57,36 +57,33 @@ public final class CreateRoutine {
     }
 
     /// Begins a routine of any kind.
-    RoutineDraft draft(List<String> name, RoutineKind kind, List<FunctionParameter> parameters) {
-        var draft = new RoutineDraft();
-        draft.namespace = ddl.creationNamespace(name);
-        draft.name = name.getLast();
-        ddl.checkCreatable(draft.namespace, draft.name);
-        draft.kind = kind;
-        draft.owner = ddl.owner();
-        draft.parameters = parameters(parameters);
-        return draft;
+    RoutineBuilder draft(List<String> name, RoutineKind kind, List<FunctionParameter> parameters) {
+        int namespace = ddl.creationNamespace(name);
+        ddl.checkCreatable(namespace, name.getLast());
+        return Routine.of(namespace, name.getLast(), kind, ddl.owner())
+                .with()
+                .parameters(parameters(parameters));
     }
 
     /// Stores the routine. It depends on the draft's references, and on the types that this class
     /// has resolved.
-    public void store(RoutineDraft draft, boolean mayReplace) {
-        references.addAll(draft.references);
-        draft.references = new ArrayList<>(references);
+    public void store(RoutineBuilder draft, boolean mayReplace) {
+        references.addAll(draft.references());
+        draft.references(new ArrayList<>(references));
         var known = findExisting(draft);
         if (known != null) {
             replace(mayReplace, draft, known);
             return;
         }
-        draft.oid = ddl.newOid();
+        draft.oid(ddl.newOid());
         put(draft);
     }
 
-    private void put(RoutineDraft draft) {
+    private void put(RoutineBuilder draft) {
         var routine = draft.build();
         // Stored before its body is checked, since it may call itself.
         ddl.put(routine);
-        if (!draft.language.equals("internal")
+        if (!draft.language().equals("internal")
                 && !"off".equals(ddl.context.env().setting("check_function_bodies"))) {
             RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
         }
@@ -186,55 +183,55 @@ public final class CreateRoutine {
         return column.type();
     }
 
-    private void result(RoutineDraft draft, @Nullable TypeName written) {
-        var outputs = draft.parameters.stream().filter(p -> p.mode().isOutput()).toList();
+    private void result(RoutineBuilder draft, @Nullable TypeName written) {
+        var outputs = draft.parameters().stream().filter(p -> p.mode().isOutput()).toList();
         int implied =
                 outputs.isEmpty()
                         ? 0
-                        : outputs.size() == 1 && draft.kind == RoutineKind.FUNCTION
+                        : outputs.size() == 1 && draft.kind() == RoutineKind.FUNCTION
                                 ? outputs.getFirst().type()
                                 : Oids.RECORD;
         if (written == null) {
-            if (implied == 0 && draft.kind == RoutineKind.FUNCTION) {
+            if (implied == 0 && draft.kind() == RoutineKind.FUNCTION) {
                 throw invalid("function result type must be specified");
             }
-            draft.returnType = implied == 0 ? Oids.VOID : implied;
+            draft.returnType(implied == 0 ? Oids.VOID : implied);
             return;
         }
-        draft.returnType = type(written);
-        draft.returnsSet = written.setof();
-        if (implied != 0 && implied != draft.returnType) {
+        draft.returnType(type(written)).returnsSet(written.setof());
+        if (implied != 0 && implied != draft.returnType()) {
             throw invalid(
                     "function result type must be %s because of OUT parameters"
                             .formatted(new StoredSqlWriter(ddl).typeName(implied)));
         }
     }
 
-    private void body(RoutineDraft draft, CreateFunctionStmt statement) {
+    private void body(RoutineBuilder draft, CreateFunctionStmt statement) {
         boolean hasSource =
                 statement.options().stream().anyMatch(option -> option.defname().equals("as"));
         var standard = statement.sqlBody();
-        if (standard != null && draft.language.isEmpty()) {
-            draft.language = "sql";
+        if (standard != null && draft.language().isEmpty()) {
+            draft.language("sql");
         }
-        if (draft.language.isEmpty()) {
+        if (draft.language().isEmpty()) {
             throw invalid("no language specified");
         }
-        switch (draft.language) {
+        switch (draft.language()) {
             case "sql", "plpgsql" -> {}
             case "c", "internal" ->
-                    throw SqlException.unsupported("a function in the language " + draft.language);
+                    throw SqlException.unsupported(
+                            "a function in the language " + draft.language());
             default ->
                     throw new SqlException(
                             SqlState.UNDEFINED_OBJECT,
-                            "language \"" + draft.language + "\" does not exist");
+                            "language \"" + draft.language() + "\" does not exist");
         }
         if (statement.options().stream()
                 .anyMatch(option ->
                         option.defname().equals("as")
                                 && option.arg() instanceof DefElem.Names(var parts)
                                 && parts.size() > 1)) {
-            throw invalid("only one AS item needed for language \"" + draft.language + "\"");
+            throw invalid("only one AS item needed for language \"" + draft.language() + "\"");
         }
         if (standard == null) {
             if (!hasSource) {
@@ -245,19 +242,18 @@ public final class CreateRoutine {
         if (hasSource) {
             throw invalid("duplicate function body specified");
         }
-        if (!draft.language.equals("sql")) {
+        if (!draft.language().equals("sql")) {
             throw invalid("inline SQL function body only valid for language SQL");
         }
         var body = new StandardBody(ddl, draft.build());
-        draft.source = body.text(standard);
-        draft.isStandard = true;
+        draft.source(body.text(standard)).isStandard(true);
         references.addAll(body.references());
     }
 
-    private @Nullable Routine findExisting(RoutineDraft draft) {
+    private @Nullable Routine findExisting(RoutineBuilder draft) {
         var wanted = draft.build().inputTypes();
-        for (var known : ProcedureCatalog.named(ddl.view(), draft.name)) {
-            if (known.namespace() == draft.namespace && known.argumentTypes().equals(wanted)) {
+        for (var known : ProcedureCatalog.named(ddl.view(), draft.name())) {
+            if (known.namespace() == draft.namespace() && known.argumentTypes().equals(wanted)) {
                 var routine = ddl.view().routine(known.oid());
                 if (routine == null) {
                     throw duplicate(draft);
@@ -268,18 +264,18 @@ public final class CreateRoutine {
         return null;
     }
 
-    private static SqlException duplicate(RoutineDraft draft) {
+    private static SqlException duplicate(RoutineBuilder draft) {
         return new SqlException(
                 SqlState.DUPLICATE_FUNCTION,
-                "function \"" + draft.name + "\" already exists with same argument types");
+                "function \"" + draft.name() + "\" already exists with same argument types");
     }
 
-    private void replace(boolean mayReplace, RoutineDraft draft, Routine known) {
+    private void replace(boolean mayReplace, RoutineBuilder draft, Routine known) {
         if (!mayReplace) {
             throw duplicate(draft);
         }
         ddl.permissions().checkOwner(known);
-        if (known.kind() != draft.kind) {
+        if (known.kind() != draft.kind()) {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
                     .withDetail(
                             "\"%s\" is %s."
@@ -299,23 +295,23 @@ public final class CreateRoutine {
                                     .formatted(
                                             known.kind(), new RoutineNames(ddl).signature(known)));
         }
-        draft.oid = known.oid();
-        draft.owner = known.owner();
+        draft.oid(known.oid()).owner(known.owner());
         put(draft);
         new FunctionIndexes(ddl).rebuild(known, draft.build());
     }
 
     /// Returns the error message if the replacement changes something that callers rely on, else
     /// null.
-    private static @Nullable String incompatibility(Routine known, RoutineDraft draft) {
-        if (known.returnType() != draft.returnType || known.returnsSet() != draft.returnsSet) {
+    private static @Nullable String incompatibility(Routine known, RoutineBuilder draft) {
+        if (known.returnType() != draft.returnType() || known.returnsSet() != draft.returnsSet()) {
             return "cannot change return type of existing function";
         }
         var old = known.parameters();
-        if (known.returnType() == Oids.RECORD && !outputs(old).equals(outputs(draft.parameters))) {
+        if (known.returnType() == Oids.RECORD
+                && !outputs(old).equals(outputs(draft.parameters()))) {
             return "cannot change return type of existing function";
         }
-        var inputs = draft.parameters.stream().filter(Parameter::isInput).toList();
+        var inputs = draft.parameters().stream().filter(Parameter::isInput).toList();
         int at = 0;
         for (var parameter : old) {
             if (!parameter.isInput()) {
@@ -349,7 +345,7 @@ public final class CreateRoutine {
                             + String.join(".", statement.func().names())
                             + "\" is an aggregate function");
         }
-        var draft = new RoutineDraft(routine);
+        var draft = routine.with();
         new RoutineOptions(ddl, draft).set(statement.actions());
         ddl.put(draft.build());
         new FunctionIndexes(ddl).rebuild(routine, draft.build());

@@ -2,10 +2,10 @@ package dev.mainstay.sql.ddl.routine;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.catalog.RoutineBuilder;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.RoutineDraft;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -13,10 +13,12 @@ import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.setting.SettingRules;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// The options of CREATE and ALTER FUNCTION.
 final class RoutineOptions {
@@ -34,9 +36,9 @@ final class RoutineOptions {
                     "window");
 
     private final DdlStatement ddl;
-    private final RoutineDraft draft;
+    private final RoutineBuilder draft;
 
-    RoutineOptions(DdlStatement ddl, RoutineDraft draft) {
+    RoutineOptions(DdlStatement ddl, RoutineBuilder draft) {
         this.ddl = ddl;
         this.draft = draft;
     }
@@ -48,7 +50,7 @@ final class RoutineOptions {
                 throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options")
                         .at(option.location() + 1);
             }
-            if (draft.kind == RoutineKind.PROCEDURE && OF_FUNCTIONS.contains(option.defname())) {
+            if (draft.kind() == RoutineKind.PROCEDURE && OF_FUNCTIONS.contains(option.defname())) {
                 throw new SqlException(
                                 SqlState.INVALID_FUNCTION_DEFINITION,
                                 "invalid attribute in procedure definition")
@@ -56,7 +58,7 @@ final class RoutineOptions {
             }
             set(option);
         }
-        if (!draft.rows.isEmpty() && !draft.returnsSet) {
+        if (!draft.rows().isEmpty() && !draft.returnsSet()) {
             throw DdlErrors.invalidParameter(
                     "ROWS is not applicable when function does not return a set");
         }
@@ -66,20 +68,20 @@ final class RoutineOptions {
         var text = String.valueOf(option.text());
         boolean isTrue = text.equals("true");
         switch (option.defname()) {
-            case "as" -> draft.source = text;
-            case "language" -> draft.language = text.toLowerCase(Locale.ROOT);
-            case "volatility" -> draft.volatility = Volatility.of(text.charAt(0));
-            case "strict" -> draft.isStrict = isTrue;
-            case "security" -> draft.isSecurityDefiner = isTrue;
+            case "as" -> draft.source(text);
+            case "language" -> draft.language(text.toLowerCase(Locale.ROOT));
+            case "volatility" -> draft.volatility(Volatility.of(text.charAt(0)));
+            case "strict" -> draft.isStrict(isTrue);
+            case "security" -> draft.isSecurityDefiner(isTrue);
             case "leakproof" -> {
                 if (isTrue && !ddl.permissions().isSuperuser()) {
                     throw DdlPermissions.denied("only superuser can define a leakproof function");
                 }
-                draft.isLeakproof = isTrue;
+                draft.isLeakproof(isTrue);
             }
-            case "cost" -> draft.cost = positive("COST", text);
-            case "rows" -> draft.rows = positive("ROWS", text);
-            case "parallel" -> draft.parallel = parallel(text);
+            case "cost" -> draft.cost(positive("COST", text));
+            case "rows" -> draft.rows(positive("ROWS", text));
+            case "parallel" -> draft.parallel(parallel(text));
             case "set" -> {
                 if (option.arg() instanceof VariableSetStmt setting) {
                     set(setting);
@@ -114,17 +116,18 @@ final class RoutineOptions {
         if (!ddl.permissions().isSuperuser()) {
             SettingRules.checkSettable(name, false);
         }
+        var settings = new TreeMap<>(draft.settings());
         switch (setting.kind()) {
-            case RESET_ALL -> draft.settings.clear();
-            case RESET, DEFAULT -> draft.settings.remove(name);
+            case RESET_ALL -> settings.clear();
+            case RESET, DEFAULT -> settings.remove(name);
             case VALUE -> {
                 var value = StoredSettings.value(setting);
                 SettingRules.check(name, value, text -> ddl.warn(SqlState.WARNING, text));
-                draft.settings.put(name, value);
+                settings.put(name, value);
             }
-            case CURRENT ->
-                    draft.settings.put(name, String.valueOf(ddl.context.env().setting(name)));
+            case CURRENT -> settings.put(name, String.valueOf(ddl.context.env().setting(name)));
             case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a function");
         }
+        draft.settings(Collections.unmodifiableMap(settings));
     }
 }

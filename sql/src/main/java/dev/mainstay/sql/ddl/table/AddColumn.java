@@ -121,10 +121,7 @@ final class AddColumn {
         table.constants.put(column.number(), value);
         table.draft.change(
                 column,
-                changed -> {
-                    changed.missing = type.codec().format(constant, Formats.DEFAULT);
-                    return changed;
-                });
+                changed -> changed.withMissing(type.codec().format(constant, Formats.DEFAULT)));
     }
 
     private void fillWithNull(Column column) {
@@ -175,22 +172,6 @@ final class AddColumn {
                                 key.updAction(),
                                 key.delAction(),
                                 key.delSetCols());
-        return new Constraint(
-                constraint.contype(),
-                constraint.conname(),
-                constraint.rawExpr(),
-                constraint.generatedWhen(),
-                names,
-                constraint.including(),
-                constraint.exclusions(),
-                constraint.options(),
-                constraint.indexname(),
-                constraint.indexspace(),
-                constraint.accessMethod(),
-                constraint.whereClause(),
-                constraint.nullsNotDistinct(),
-                reference,
-                constraint.attributes(),
-                constraint.location());
+        return constraint.withKeys(names).withFk(reference);
     }
 }

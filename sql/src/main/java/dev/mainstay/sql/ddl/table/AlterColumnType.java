@@ -7,14 +7,12 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.ColumnBuilder;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
-import dev.mainstay.sql.ddl.ColumnDraft;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.RowTypeUsers;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.index.CreateIndex;
@@ -64,17 +62,17 @@ final class AlterColumnType {
                             "cannot specify USING when altering type of generated column")
                     .withDetail("Column \"%s\" is a generated column.".formatted(column.name()));
         }
-        var changed = new ColumnDraft(column);
+        var changed = column.with();
         var collation = action.def().collClause();
         var columns = new ColumnDdl(ddl, table.naming);
         AlterTableState.withoutErrorPosition(
                 () -> columns.setType(table.draft, changed, written, collation));
         var former = table.before.column(action.name());
         if (former != null && former.identity() != IdentityKind.NONE) {
-            SequenceOptions.checkType(changed.type, true);
+            SequenceOptions.checkType(changed.type(), true);
         }
         if (column.identity() != IdentityKind.NONE) {
-            new SequenceDdl(ddl).setType(column, table.draft.oid, changed.type);
+            new SequenceDdl(ddl).setType(column, table.draft.oid, changed.type());
         }
         if (table.draft.kind == RelationKind.COMPOSITE_TYPE) {
             // No table stores values of the type, so nothing has to be cast.
@@ -86,7 +84,7 @@ final class AlterColumnType {
         var value = value(column, changed, action.def().rawDefault(), table.before);
         checkUnused(column);
         changeDefault(column, changed);
-        changed.missing = null;
+        changed.missing(null);
         table.draft.columns.set(column.number() - 1, changed.build());
         if (!new TypeWidening(column, isUtc(column)).keepsValues(value)) {
             table.values.put(column.number(), value);
@@ -94,7 +92,7 @@ final class AlterColumnType {
             table.isRewrittenInPostgres |=
                     !new TypeWidening(column, true).mayKeepValuesInPostgres(value, ddl.view());
         } else {
-            changed.missing = column.missing();
+            changed.missing(column.missing());
             table.draft.columns.set(column.number() - 1, changed.build());
         }
         var keys = new ForeignKeyDdl(ddl, table.naming);
@@ -158,7 +156,7 @@ final class AlterColumnType {
     /// Returns the expression that computes the column's new value from the old row.
     private Expr value(
             Column column,
-            ColumnDraft changed,
+            ColumnBuilder changed,
             @org.jspecify.annotations.Nullable Expression using,
             Relation old) {
         var source =
@@ -166,25 +164,29 @@ final class AlterColumnType {
         try {
             return new Analyzer(ddl.analyzer())
                     .analyzeExpression(
-                            source, old, DdlExpressionKind.TRANSFORM, changed.type, changed.typmod);
+                            source,
+                            old,
+                            DdlExpressionKind.TRANSFORM,
+                            changed.type(),
+                            changed.typmod());
         } catch (SqlException e) {
             if (e.state() != SqlState.CANNOT_COERCE) {
                 throw e;
             }
-            var type = ddl.view().type(changed.type);
-            var name = type == null ? "???" : TypeNames.format(type, changed.typmod);
+            var type = ddl.view().type(changed.type());
+            var name = type == null ? "???" : TypeNames.format(type, changed.typmod());
             if (using != null) {
                 throw new SqlException(
                                 SqlState.DATATYPE_MISMATCH,
                                 ("result of USING clause for column \"%s\" cannot be cast"
                                                 + " automatically to type %s")
-                                        .formatted(column.name(), typeName(changed.type)))
+                                        .formatted(column.name(), typeName(changed.type())))
                         .withHint("You might need to add an explicit cast.");
             }
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,
                             "column \"%s\" cannot be cast automatically to type %s"
-                                    .formatted(column.name(), typeName(changed.type)))
+                                    .formatted(column.name(), typeName(changed.type())))
                     .withHint(
                             "You might need to specify \"USING %s::%s\"."
                                     .formatted(SqlQuoting.quote(column.name()), name));
@@ -195,7 +197,7 @@ final class AlterColumnType {
         return new StoredSqlWriter(ddl).typeName(oid);
     }
 
-    private void changeDefault(Column column, ColumnDraft changed) {
+    private void changeDefault(Column column, ColumnBuilder changed) {
         var text = column.defaultText();
         if (text == null) {
             return;
@@ -204,7 +206,7 @@ final class AlterColumnType {
         var kind = column.isGenerated() ? DdlExpressionKind.GENERATED : DdlExpressionKind.DEFAULT;
         var analyzer = new Analyzer(ddl.analyzer());
         var old = analyzer.readForDeparse(text, relation, kind, column.type(), column.typmod());
-        var value = analyzer.reassigned(old, changed.type, changed.typmod);
+        var value = analyzer.reassigned(old, changed.type(), changed.typmod());
         if (value == null) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
@@ -212,9 +214,9 @@ final class AlterColumnType {
                             .formatted(
                                     column.isGenerated() ? "generation expression" : "default",
                                     column.name(),
-                                    typeName(changed.type)));
+                                    typeName(changed.type())));
         }
-        changed.defaultText = Deparser.forStorage(ddl.view()).expression(value, relation);
+        changed.defaultText(Deparser.forStorage(ddl.view()).expression(value, relation));
     }
 
     /// Returns whether a timestamp column can gain or lose its time zone without a rewrite. The
@@ -240,7 +242,7 @@ final class AlterColumnType {
             }
             var again = new StoredSqlWriter(ddl).retyped(check, relation, DdlExpressionKind.CHECK);
             table.draft.refer(constraint.oid(), again.references(constraint.oid(), relation.oid()));
-            var worded = ConstraintDraft.withExpression(constraint, again.text());
+            var worded = constraint.withExpression(again.text());
             table.check(worded);
             return worded;
         });
@@ -346,10 +348,8 @@ final class AlterColumnType {
                                 used.catalog() == BuiltInObjects.CLASS_PROCEDURE
                                         && !table.draft.references.contains(used));
         table.draft.refer(index.oid(), references);
-        var changed = new IndexDraft(index);
-        changed.parts = parts;
-        changed.predicate = predicate;
-        changed.exclusionOperators = ExclusionDdl.retyped(index, parts, ddl);
-        return changed.build();
+        return index.withParts(parts)
+                .withPredicate(predicate)
+                .withExclusionOperators(ExclusionDdl.retyped(index, parts, ddl));
     }
 }

@@ -3,7 +3,6 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.error.SqlException;
@@ -55,9 +54,7 @@ final class AlterIndex {
             if (known.oid() != index.oid()) {
                 return known;
             }
-            var altered = new IndexDraft(known);
-            altered.options = changed;
-            return altered.build();
+            return known.withOptions(changed);
         });
         ddl.put(draft.build());
     }

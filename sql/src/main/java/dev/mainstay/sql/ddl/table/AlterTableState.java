@@ -10,7 +10,6 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -282,9 +281,7 @@ final class AlterTableState {
                     if (key != null) {
                         ddl.locks.lockShared(ddl.current(key.table()), TableLockMode.ROW_SHARE);
                     }
-                    var changed = new ConstraintDraft(constraint);
-                    changed.isValidated = true;
-                    var valid = changed.build();
+                    var valid = constraint.withIsValidated(true);
                     ReferencedPartitions.setDeferral(draft, valid.oid(), valid);
                     unchecked.add(valid);
                 }
@@ -304,10 +301,11 @@ final class AlterTableState {
                             "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
                                     .formatted(action.name(), draft.name));
                 }
-                var changed = new ConstraintDraft(constraint);
-                changed.isDeferrable = action.attributes().deferrable();
-                changed.isDeferred = action.attributes().initdeferred();
-                ReferencedPartitions.setDeferral(draft, constraint.oid(), changed.build());
+                var changed =
+                        constraint
+                                .withIsDeferrable(action.attributes().deferrable())
+                                .withIsDeferred(action.attributes().initdeferred());
+                ReferencedPartitions.setDeferral(draft, constraint.oid(), changed);
                 return;
             }
         }
@@ -316,7 +314,7 @@ final class AlterTableState {
 
     void setNotNull(Column column) {
         if (!column.isNotNull()) {
-            draft.change(column, changed -> changed.withNotNull(true));
+            draft.change(column, changed -> changed.withIsNotNull(true));
             notNull.add(column.number());
         }
     }
@@ -333,7 +331,7 @@ final class AlterTableState {
             throw DdlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
         }
         new ReplicaIdentityDdl(ddl, draft).checkMayBeNull(column);
-        draft.change(column, changed -> changed.withNotNull(false));
+        draft.change(column, changed -> changed.withIsNotNull(false));
     }
 
     /// Stores the descriptor, then rewrites the table or fills its new indexes, and validates

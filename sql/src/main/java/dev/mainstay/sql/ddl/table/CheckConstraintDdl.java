@@ -3,7 +3,6 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.Constraint;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -48,13 +47,12 @@ final class CheckConstraintDdl {
             return merged;
         }
         var columns = condition.columns();
-        var draft =
-                new ConstraintDraft(ddl.newOid(), name(table, name, columns), ConstraintKind.CHECK);
-        draft.columns = columns;
-        draft.expression = condition.text();
-        draft.isValidated = !attributes.skipValidation();
-        draft.isNoInherit = attributes.isNoInherit();
-        var added = draft.build();
+        var added =
+                Constraint.of(ddl.newOid(), name(table, name, columns), ConstraintKind.CHECK)
+                        .withColumns(columns)
+                        .withExpression(condition.text())
+                        .withIsValidated(!attributes.skipValidation())
+                        .withIsNoInherit(attributes.isNoInherit());
         table.constraints.add(added);
         table.refer(added.oid(), condition.references(added.oid(), table.oid));
         return added;

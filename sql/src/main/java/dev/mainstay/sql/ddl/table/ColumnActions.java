@@ -5,7 +5,6 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StorageParameters;
@@ -56,12 +55,10 @@ final class ColumnActions {
                 var column = table.column(name);
                 table.draft.change(
                         column,
-                        draft -> {
-                            draft.settings =
-                                    StorageParameters.COLUMN.change(
-                                            column.settings(), options, isReset);
-                            return draft;
-                        });
+                        draft ->
+                                draft.withSettings(
+                                        StorageParameters.COLUMN.change(
+                                                column.settings(), options, isReset)));
             }
             case AlterTableCmd.AddIdentity add -> addIdentity(add);
             case AlterTableCmd.SetIdentity set -> setIdentity(set);
@@ -83,12 +80,7 @@ final class ColumnActions {
         } else {
             settings.put(setting, value);
         }
-        table.draft.change(
-                column,
-                draft -> {
-                    draft.settings = settings;
-                    return draft;
-                });
+        table.draft.change(column, draft -> draft.withSettings(settings));
     }
 
     private void setDefault(AlterTableCmd.ColumnDefault action) {
@@ -114,10 +106,10 @@ final class ColumnActions {
                     : error;
         }
         if (written == null) {
-            table.draft.change(column, changed -> changed.withDefault(null));
+            table.draft.change(column, changed -> changed.withDefaultText(null));
             table.draft.refer(column.number(), List.of());
         } else {
-            var value = new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), null);
+            var value = new StoredSqlWriter(ddl).value(written, column, null);
             ColumnDdl.setDefault(table.draft, column, value);
         }
     }
@@ -134,12 +126,7 @@ final class ColumnActions {
             ddl.notice(message + ", skipping");
             return;
         }
-        table.draft.change(
-                column,
-                changed -> {
-                    changed.isGenerated = false;
-                    return changed.withDefault(null);
-                });
+        table.draft.change(column, changed -> changed.withIsGenerated(false).withDefaultText(null));
         table.draft.refer(column.number(), List.of());
     }
 

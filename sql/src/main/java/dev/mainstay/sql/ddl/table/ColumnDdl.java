@@ -8,8 +8,8 @@ import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.ColumnBuilder;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -79,7 +79,7 @@ public final class ColumnDdl {
             throw SqlException.unsupported("CREATE TABLE … OF");
         }
         var serial = written.names().size() == 1 ? SERIALS.get(written.names().getFirst()) : null;
-        var column = new ColumnDraft(number, name, serial == null ? 0 : serial);
+        var column = Column.of(number, name, serial == null ? 0 : serial).with();
         if (serial == null) {
             setType(table, column, written, definition.collClause());
         } else if (!written.arrayBounds().isEmpty()) {
@@ -89,13 +89,13 @@ public final class ColumnDdl {
         }
         var compression = definition.compression();
         if (compression != null) {
-            column.settings = Map.of("compression", compression);
+            column.settings(Map.of("compression", compression));
         }
         var declared = readConstraints(table, definition, serial != null);
         // Marked now, so that no generated column can use this one, whichever is defined first.
-        column.isGenerated = declared.generated != null;
-        column.isNotNull = declared.isNotNull || serial != null || declared.identity != null;
-        if (declared.isNull && column.isNotNull) {
+        column.isGenerated(declared.generated != null)
+                .isNotNull(declared.isNotNull || serial != null || declared.identity != null);
+        if (declared.isNull && column.isNotNull()) {
             throw conflict("conflicting NULL/NOT NULL declarations", name, table);
         }
         if (serial != null) {
@@ -108,20 +108,20 @@ public final class ColumnDdl {
 
     void setType(
             RelationDraft table,
-            ColumnDraft column,
+            ColumnBuilder column,
             TypeName written,
             @Nullable CollateClause collation) {
         var resolved = TypeResolver.resolve(written, ddl.view());
-        column.type = resolved.type();
-        column.typmod = resolved.typmod();
-        column.dimensions = written.arrayBounds().size();
-        new ColumnTypes(ddl, table.rowType).check(column.name, column.type);
-        ddl.permissions().checkUsage(column.type);
-        column.collation = TypeStorage.of(column.type, ddl.view()).collation();
+        column.type(resolved.type())
+                .typmod(resolved.typmod())
+                .dimensions(written.arrayBounds().size());
+        new ColumnTypes(ddl, table.rowType).check(column.name(), column.type());
+        ddl.permissions().checkUsage(column.type());
+        column.collation(TypeStorage.of(column.type(), ddl.view()).collation());
         if (collation != null) {
-            column.collation =
+            column.collation(
                     ColumnTypes.collation(
-                            ddl, column.type, collation.collname(), collation.location() + 1);
+                            ddl, column.type(), collation.collname(), collation.location() + 1));
         }
     }
 
@@ -195,14 +195,20 @@ public final class ColumnDdl {
         }
     }
 
-    private void serial(RelationDraft table, ColumnDraft column) {
+    private void serial(RelationDraft table, ColumnBuilder column) {
         var options = new SequenceOptions(ddl, List.of(), false);
         var sequence =
                 new SequenceDdl(ddl)
-                        .create(table, column.name, column.number, options, column.type, naming);
+                        .create(
+                                table,
+                                column.name(),
+                                column.number(),
+                                options,
+                                column.type(),
+                                naming);
         sequences.add(sequence);
-        column.defaultText = "nextval('" + fullName(sequence).replace("'", "''") + "'::regclass)";
-        table.refer(column.number, List.of(SequenceDdl.reference(column.number, sequence)));
+        column.defaultText("nextval('" + fullName(sequence).replace("'", "''") + "'::regclass)");
+        table.refer(column.number(), List.of(SequenceDdl.reference(column.number(), sequence)));
     }
 
     private String fullName(Relation sequence) {
@@ -210,13 +216,19 @@ public final class ColumnDdl {
         return SqlQuoting.quote(schema == null ? "" : schema.name(), sequence.name());
     }
 
-    private void identity(RelationDraft table, ColumnDraft column, Constraint constraint) {
-        SequenceOptions.checkType(column.type, true);
+    private void identity(RelationDraft table, ColumnBuilder column, Constraint constraint) {
+        SequenceOptions.checkType(column.type(), true);
         var options = new SequenceOptions(ddl, constraint.options(), true);
         sequences.add(
                 new SequenceDdl(ddl)
-                        .create(table, column.name, column.number, options, column.type, naming));
-        column.identity = constraint.generatedWhen();
+                        .create(
+                                table,
+                                column.name(),
+                                column.number(),
+                                options,
+                                column.type(),
+                                naming));
+        column.identity(constraint.generatedWhen());
     }
 
     /// Sets the default or the generation expression of a column that [#add] has added.
@@ -231,10 +243,7 @@ public final class ColumnDdl {
                 throw new IllegalStateException(definition.colname());
             }
             if (constraint.contype() == ConstrType.DEFAULT) {
-                setDefault(
-                        table,
-                        column,
-                        new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), null));
+                setDefault(table, column, new StoredSqlWriter(ddl).value(written, column, null));
             } else if (constraint.contype() == ConstrType.GENERATED) {
                 generate(table, column, constraint);
             }
@@ -245,7 +254,7 @@ public final class ColumnDdl {
         // DEFAULT NULL is no default.
         boolean isNull =
                 value.expression() instanceof Expr.Const constant && constant.value() == null;
-        table.change(column, draft -> draft.withDefault(isNull ? null : value.text()));
+        table.change(column, draft -> draft.withDefaultText(isNull ? null : value.text()));
         table.refer(column.number(), value.references(column.number(), table.oid));
     }
 
@@ -256,13 +265,8 @@ public final class ColumnDdl {
                     .at(constraint.location() + 1);
         }
         // Mark the column first, so that a reference to itself is refused.
-        table.change(
-                column,
-                draft -> {
-                    draft.isGenerated = true;
-                    return draft;
-                });
-        var value = new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), table.build());
+        table.change(column, draft -> draft.withIsGenerated(true));
+        var value = new StoredSqlWriter(ddl).value(written, column, table.build());
         for (int used : value.columns()) {
             if (table.columns.get(used - 1).isGenerated()) {
                 throw new SqlException(
@@ -278,7 +282,8 @@ public final class ColumnDdl {
                     SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
         }
         table.change(
-                table.columns.get(column.number() - 1), draft -> draft.withDefault(value.text()));
+                table.columns.get(column.number() - 1),
+                draft -> draft.withDefaultText(value.text()));
         table.refer(column.number(), value.references(column.number(), table.oid));
     }
 }

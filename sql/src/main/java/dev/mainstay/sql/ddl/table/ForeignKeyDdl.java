@@ -10,7 +10,6 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -87,10 +86,7 @@ final class ForeignKeyDdl {
         for (var set : key.delSetCols()) {
             setColumns.add(setColumn(set, children));
         }
-        var draft = new ConstraintDraft(ddl.newOid(), keyName, ConstraintKind.FOREIGN_KEY);
-        draft.columns = children.stream().map(Column::number).toList();
-        draft.index = index;
-        draft.foreign =
+        var foreign =
                 new Constraint.ForeignKey(
                         parent.oid(),
                         parents.stream().map(Column::number).toList(),
@@ -98,7 +94,14 @@ final class ForeignKeyDdl {
                         key.delAction(),
                         key.matchtype(),
                         setColumns);
-        var added = draft.with(constraint.attributes()).build();
+        var added =
+                Constraint.of(ddl.newOid(), keyName, ConstraintKind.FOREIGN_KEY)
+                        .withColumns(children.stream().map(Column::number).toList())
+                        .withIndex(index)
+                        .withForeign(foreign)
+                        .withIsDeferrable(constraint.attributes().deferrable())
+                        .withIsDeferred(constraint.attributes().initdeferred())
+                        .withIsValidated(!constraint.attributes().skipValidation());
         table.constraints.add(added);
         new ReferencedPartitions(ddl).addKeysBelow(table, added, naming);
         return added;

@@ -8,8 +8,6 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
-import dev.mainstay.sql.ddl.ColumnDraft;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.SqlException;
@@ -39,23 +37,24 @@ final class InheritedColumns {
     /// Appends a parent's column. Call [#copyDefault] once the columns that its expression names
     /// exist.
     Column add(Column column) {
-        var copy = new ColumnDraft(child.columns.size() + 1, column.name(), column.type());
-        copy.typmod = column.typmod();
-        copy.isNotNull = column.isNotNull();
-        copy.isGenerated = column.isGenerated();
-        copy.collation = column.collation();
-        copy.dimensions = column.dimensions();
+        var copy =
+                Column.of(child.columns.size() + 1, column.name(), column.type())
+                        .withTypmod(column.typmod())
+                        .withIsNotNull(column.isNotNull())
+                        .withIsGenerated(column.isGenerated())
+                        .withCollation(column.collation())
+                        .withDimensions(column.dimensions());
         var settings = new HashMap<>(column.settings());
         settings.keySet().retainAll(Set.of("storage", "compression"));
-        copy.settings = Map.copyOf(settings);
-        child.columns.add(copy.build());
-        child.inheritedOnly.add(copy.number);
+        copy = copy.withSettings(Map.copyOf(settings));
+        child.columns.add(copy);
+        child.inheritedOnly.add(copy.number());
         return child.columns.getLast();
     }
 
     void copyDefault(Relation parent, Column column) {
         var own = requireNonNull(child.column(column.name()));
-        child.change(own, draft -> draft.withDefault(column.defaultText()));
+        child.change(own, draft -> draft.withDefaultText(column.defaultText()));
         copyReferences(parent, column.number(), own.number());
     }
 
@@ -118,13 +117,13 @@ final class InheritedColumns {
                             : "column \"%s\" inherits from generated column but specifies identity"
                                     .formatted(local.name()));
         }
-        var merged = new ColumnDraft(local);
-        merged.isNotNull |= inherited.isNotNull();
-        merged.isGenerated |= inherited.isGenerated();
         var settings = new HashMap<>(inherited.settings());
         settings.putAll(local.settings());
-        merged.settings = Map.copyOf(settings);
-        child.columns.set(local.number() - 1, merged.build());
+        var merged =
+                local.withIsNotNull(local.isNotNull() || inherited.isNotNull())
+                        .withIsGenerated(local.isGenerated() || inherited.isGenerated())
+                        .withSettings(Map.copyOf(settings));
+        child.columns.set(local.number() - 1, merged);
         child.inheritedOnly.remove(local.number());
     }
 
@@ -170,14 +169,15 @@ final class InheritedColumns {
 
     /// Adds a parent's check, and returns the copy.
     Constraint addCheck(Relation parent, Constraint check, boolean isValidated) {
-        var copy = new ConstraintDraft(ddl.newOid(), check.name(), ConstraintKind.CHECK);
-        copy.columns = numbers(parent, check.columns());
-        copy.expression = check.expression();
-        copy.isNoInherit = false;
-        copy.isValidated = isValidated;
-        child.constraints.add(copy.build());
-        child.inheritedOnly.add(copy.oid);
-        copyReferences(parent, check.oid(), copy.oid);
+        var copy =
+                Constraint.of(ddl.newOid(), check.name(), ConstraintKind.CHECK)
+                        .withColumns(numbers(parent, check.columns()))
+                        .withExpression(check.expression())
+                        .withIsNoInherit(false)
+                        .withIsValidated(isValidated);
+        child.constraints.add(copy);
+        child.inheritedOnly.add(copy.oid());
+        copyReferences(parent, check.oid(), copy.oid());
         return child.constraints.getLast();
     }
 

@@ -3,11 +3,9 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.catalog.Index.Part;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.IndexDraft;
 import dev.mainstay.sql.ddl.NameAvailability;
+import dev.mainstay.sql.ddl.index.KeyConstraintDdl;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -38,13 +36,12 @@ final class KeyFromIndex {
             new NameAvailability(table.ddl).exists(draft.namespace, name, false);
         }
         draft.indexes.remove(index);
-        var changed = new IndexDraft(index);
-        changed.name = name;
-        changed.isPrimary = isPrimary;
-        changed.isDeferrable = constraint.attributes().deferrable();
+        var key =
+                index.withName(name)
+                        .withIsPrimary(isPrimary)
+                        .withIsDeferrable(constraint.attributes().deferrable());
         // The entries of a deferrable key are encoded differently.
-        table.needsRewrite |= changed.isDeferrable;
-        var key = changed.build();
+        table.needsRewrite |= key.isDeferrable();
         draft.add(key);
         if (isPrimary) {
             for (var part : key.parts()) {
@@ -52,14 +49,10 @@ final class KeyFromIndex {
             }
             table.needsRewrite = true;
         }
-        var added =
-                new ConstraintDraft(
-                        table.ddl.newOid(),
-                        name,
-                        isPrimary ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE);
-        added.columns = key.parts().stream().map(Part::column).toList();
-        added.index = key.oid();
-        draft.constraints.add(added.with(constraint.attributes()).build());
+        var kind = isPrimary ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE;
+        draft.constraints.add(
+                KeyConstraintDdl.enforcedBy(
+                        key, table.ddl.newOid(), kind, constraint.attributes()));
     }
 
     private Index index(String name) {

@@ -12,11 +12,9 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ColumnDraft;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.error.SqlException;
@@ -82,11 +80,12 @@ final class LikeClause {
     }
 
     private Column copy(RelationDraft table, Column column, int number, ColumnDdl columnDdl) {
-        var copy = new ColumnDraft(number, column.name(), column.type());
-        copy.typmod = column.typmod();
-        copy.isNotNull = column.isNotNull();
-        copy.collation = column.collation();
-        copy.dimensions = column.dimensions();
+        var copy =
+                Column.of(number, column.name(), column.type())
+                        .withTypmod(column.typmod())
+                        .withIsNotNull(column.isNotNull())
+                        .withCollation(column.collation())
+                        .withDimensions(column.dimensions());
         var settings = new HashMap<>(column.settings());
         if (!has(LikeOption.STORAGE)) {
             settings.remove("storage");
@@ -94,19 +93,18 @@ final class LikeClause {
         if (!has(LikeOption.COMPRESSION)) {
             settings.remove("compression");
         }
-        copy.settings = Map.copyOf(settings);
+        copy = copy.withSettings(Map.copyOf(settings));
         if (column.identity() != IdentityKind.NONE && has(LikeOption.IDENTITY)) {
-            copy.identity = column.identity();
+            copy = copy.withIdentity(column.identity());
             columnDdl.sequences.add(identity(table, column, number));
         }
         boolean hasDefault =
                 column.defaultText() != null
                         && has(column.isGenerated() ? LikeOption.GENERATED : LikeOption.DEFAULTS);
         if (hasDefault) {
-            copy.defaultText = column.defaultText();
-            copy.isGenerated = column.isGenerated();
+            copy = copy.withDefaultText(column.defaultText()).withIsGenerated(column.isGenerated());
         }
-        return copy.build();
+        return copy;
     }
 
     private Relation identity(RelationDraft table, Column column, int number) {
@@ -184,11 +182,12 @@ final class LikeClause {
                 new StoredSqlWriter(ddl).reanalyze(text, table.build(), DdlExpressionKind.CHECK);
         int oid = ddl.newOid();
         copies.put(check.oid(), oid);
-        var copy = new ConstraintDraft(oid, check.name(), ConstraintKind.CHECK);
-        copy.columns = stored.columns();
-        copy.expression = text;
-        copy.isNoInherit = check.isNoInherit();
-        table.constraints.add(copy.build());
+        var copy =
+                Constraint.of(oid, check.name(), ConstraintKind.CHECK)
+                        .withColumns(stored.columns())
+                        .withExpression(text)
+                        .withIsNoInherit(check.isNoInherit());
+        table.constraints.add(copy);
         table.refer(oid, stored.references(oid, table.oid));
     }
 
@@ -198,16 +197,9 @@ final class LikeClause {
             int column =
                     part.column() == 0 ? 0 : Objects.requireNonNull(columns.get(part.column()));
             parts.add(
-                    new Part(
-                            column,
-                            part.expression(),
-                            part.type(),
-                            part.isDescending(),
-                            part.areNullsFirst(),
-                            part.operatorClass(),
-                            part.collation(),
-                            ddl.keyVersion(),
-                            part.collator().current()));
+                    part.withColumn(column)
+                            .withKeyVersion(ddl.keyVersion())
+                            .withCollator(part.collator().current()));
         }
         var constraint = constraintOf(index);
         int oid = ddl.newOid();
@@ -224,13 +216,11 @@ final class LikeClause {
                         label,
                         table.namespace,
                         constraint != null);
-        var copy = new IndexDraft(index);
-        copy.name = name;
-        copy.parts = parts;
-        copy.included = index.included().stream().map(columns::get).toList();
-        copy.useNewStorage(oid, ddl);
-        copy.isValid = true;
-        table.add(copy.as(oid));
+        var copy =
+                index.withName(name)
+                        .withParts(parts)
+                        .withIncluded(index.included().stream().map(columns::get).toList());
+        table.add(IndexStorage.withNew(copy, oid, ddl).withOid(oid).withIsValid(true));
         copies.put(index.oid(), oid);
         for (var reference : source.references()) {
             if (reference.dependent() == index.oid()) {
@@ -238,12 +228,13 @@ final class LikeClause {
             }
         }
         if (constraint != null) {
-            var key = new ConstraintDraft(ddl.newOid(), name, constraint.kind());
-            key.columns = parts.stream().map(Part::column).toList();
-            key.index = oid;
-            key.isDeferrable = constraint.isDeferrable();
-            key.isDeferred = constraint.isDeferred();
-            table.constraints.add(key.build());
+            var key =
+                    Constraint.of(ddl.newOid(), name, constraint.kind())
+                            .withColumns(parts.stream().map(Part::column).toList())
+                            .withIndex(oid)
+                            .withIsDeferrable(constraint.isDeferrable())
+                            .withIsDeferred(constraint.isDeferred());
+            table.constraints.add(key);
         }
     }
 

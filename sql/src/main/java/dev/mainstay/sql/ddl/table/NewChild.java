@@ -106,7 +106,7 @@ final class NewChild {
                     SqlState.DATATYPE_MISMATCH,
                     "inherited column \"" + column.name() + "\" has a generation conflict");
         }
-        table.change(known, draft -> draft.withNotNull(known.isNotNull() || column.isNotNull()));
+        table.change(known, draft -> draft.withIsNotNull(known.isNotNull() || column.isNotNull()));
     }
 
     /// Applies what PARTITION OF says about a column. Returns false for any other table.
@@ -134,7 +134,7 @@ final class NewChild {
         table.change(
                 column,
                 draft ->
-                        draft.withNotNull(
+                        draft.withIsNotNull(
                                 column.isNotNull() || has(definition, ConstrType.NOTNULL)));
         return true;
     }

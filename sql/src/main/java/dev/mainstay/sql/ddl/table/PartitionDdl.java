@@ -14,7 +14,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.ddl.index.CreateIndex;
@@ -298,7 +298,7 @@ public final class PartitionDdl {
         }
         ddl.lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
         var draft = new RelationDraft(table);
-        draft.indexes.replaceAll(one -> one.oid() == index ? IndexDraft.updated(one, ddl) : one);
+        draft.indexes.replaceAll(one -> one.oid() == index ? IndexStorage.updated(one, ddl) : one);
         ddl.put(draft.build());
         int above = table.inheritance().parentPart(index);
         if (above != 0) {
@@ -312,11 +312,8 @@ public final class PartitionDdl {
         var after = ddl.current(before.oid());
         if (after.isPartitioned() && !ddl.view().children(before.oid()).isEmpty()) {
             var draft = new RelationDraft(after);
-            draft.indexes.replaceAll(index -> {
-                var changed = new IndexDraft(index);
-                changed.isValid &= before.index(index.oid()) != null;
-                return changed.build();
-            });
+            draft.indexes.replaceAll(
+                    index -> before.index(index.oid()) == null ? index.withIsValid(false) : index);
             ddl.put(draft.build());
         }
     }

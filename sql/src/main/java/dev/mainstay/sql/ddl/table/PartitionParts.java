@@ -8,11 +8,10 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Trigger;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.IndexDraft;
+import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
@@ -172,13 +171,9 @@ final class PartitionParts {
         }
         int oid = ddl.newOid();
         var copy =
-                new IndexDraft(
-                        IndexDraft.updated(
-                                ColumnMap.renumbered(
-                                        index, column -> columns.number(parent, column)),
-                                ddl));
-        copy.useNewStorage(oid, ddl);
-        copy.name =
+                IndexStorage.updated(
+                        ColumnMap.renumbered(index, column -> columns.number(parent, column)), ddl);
+        var name =
                 naming.relation(
                         child.name,
                         index.isPrimary()
@@ -187,24 +182,21 @@ final class PartitionParts {
                         index.isPrimary() ? "pkey" : key != null ? "key" : "idx",
                         child.namespace,
                         key != null);
-        var made = copy.as(oid);
+        var made = IndexStorage.withNew(copy, oid, ddl).withOid(oid).withName(name);
         child.add(made);
         columns.copyReferences(parent, index.oid(), oid);
         if (key != null) {
-            var own = copy(key, copy.name);
-            own.index = oid;
-            child.constraints.add(own.build());
+            child.constraints.add(copy(key, name).withIndex(oid));
         }
         return made;
     }
 
-    private ConstraintDraft copy(Constraint key, String name) {
-        var copy = new ConstraintDraft(ddl.newOid(), name, key.kind());
-        copy.columns = columns.numbers(parent, key.columns());
-        copy.index = key.index();
-        copy.isDeferrable = key.isDeferrable();
-        copy.isDeferred = key.isDeferred();
-        return copy;
+    private Constraint copy(Constraint key, String name) {
+        return Constraint.of(ddl.newOid(), name, key.kind())
+                .withColumns(columns.numbers(parent, key.columns()))
+                .withIndex(key.index())
+                .withIsDeferrable(key.isDeferrable())
+                .withIsDeferred(key.isDeferred());
     }
 
     private void addForeignKey(Constraint key) {
@@ -214,14 +206,7 @@ final class PartitionParts {
             return;
         }
         var f = requireNonNull(key.foreign());
-        var wanted =
-                new Constraint.ForeignKey(
-                        f.table(),
-                        f.columns(),
-                        f.onUpdate(),
-                        f.onDelete(),
-                        f.match(),
-                        columns.numbers(parent, f.setColumns()));
+        var wanted = f.withSetColumns(columns.numbers(parent, f.setColumns()));
         var names = CheckConstraintDdl.names(child);
         var referencing = columns.numbers(parent, key.columns());
         var own =
@@ -236,23 +221,18 @@ final class PartitionParts {
                         .findFirst()
                         .orElse(null);
         if (own == null) {
-            var copy =
-                    copy(
-                            key,
-                            names.contains(key.name())
-                                    ? naming.constraint(
-                                            child.name,
-                                            GeneratedNames.columns(
-                                                    key.columns().stream()
-                                                            .map(column ->
-                                                                    parent.column(column).name())
-                                                            .toList()),
-                                            "fkey",
-                                            child.namespace,
-                                            names)
-                                    : key.name());
-            copy.foreign = wanted;
-            own = copy.build();
+            var referencingNames =
+                    key.columns().stream().map(column -> parent.column(column).name()).toList();
+            var name =
+                    names.contains(key.name())
+                            ? naming.constraint(
+                                    child.name,
+                                    GeneratedNames.columns(referencingNames),
+                                    "fkey",
+                                    child.namespace,
+                                    names)
+                            : key.name();
+            own = copy(key, name).withForeign(wanted);
             child.constraints.add(own);
         }
         ReferencedPartitions.removeKeysBelow(child, own.oid());
@@ -274,23 +254,14 @@ final class PartitionParts {
         }
         int oid = linked == 0 ? ddl.newOid() : linked;
         child.triggers.add(
-                new Trigger(
-                        oid,
-                        t.name(),
-                        t.function(),
-                        t.isBefore(),
-                        true,
-                        t.events(),
-                        columns.numbers(parent, t.columns()),
-                        t.condition(),
-                        t.arguments(),
-                        t.enabled(),
-                        t.isConstraint(),
-                        t.isDeferrable(),
-                        t.isDeferred(),
-                        null,
-                        null,
-                        false));
+                t.with()
+                        .oid(oid)
+                        .isForEachRow(true)
+                        .columns(columns.numbers(parent, t.columns()))
+                        .oldTable(null)
+                        .newTable(null)
+                        .isInstead(false)
+                        .build());
         child.triggers.sort(Comparator.comparing(Trigger::name));
         columns.copyReferences(parent, t.oid(), oid);
         child.parentParts.put(oid, t.oid());

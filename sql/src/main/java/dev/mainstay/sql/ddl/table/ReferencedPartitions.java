@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ConstraintDraft;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -50,44 +49,37 @@ final class ReferencedPartitions {
                                 .map(column -> table.columns.get(column - 1).name())
                                 .toList());
         var copy =
-                new ConstraintDraft(
-                        ddl.newOid(),
-                        naming.constraint(
-                                table.name,
-                                columns,
-                                "fkey",
-                                table.namespace,
-                                Set.copyOf(CheckConstraintDdl.names(table))),
-                        key.kind());
-        copy.columns = key.columns();
-        copy.index = InheritanceTree.childPart(partition, key.index());
-        if (copy.index == 0) {
+                Constraint.of(
+                                ddl.newOid(),
+                                naming.constraint(
+                                        table.name,
+                                        columns,
+                                        "fkey",
+                                        table.namespace,
+                                        Set.copyOf(CheckConstraintDdl.names(table))),
+                                key.kind())
+                        .withColumns(key.columns())
+                        .withIndex(InheritanceTree.childPart(partition, key.index()));
+        if (copy.index() == 0) {
             throw new SqlException(
                     SqlState.INVALID_FOREIGN_KEY,
                     "there is no unique constraint matching given keys for referenced table \""
                             + partition.name()
                             + "\"");
         }
-        copy.foreign =
-                new Constraint.ForeignKey(
-                        partition.oid(),
-                        f.columns().stream()
-                                .map(column ->
-                                        requireNonNull(
-                                                        partition.column(
-                                                                referenced.column(column).name()))
-                                                .number())
-                                .toList(),
-                        f.onUpdate(),
-                        f.onDelete(),
-                        f.match(),
-                        f.setColumns());
-        copy.isDeferrable = key.isDeferrable();
-        copy.isDeferred = key.isDeferred();
-        copy.isValidated = key.isValidated();
-        table.constraints.add(copy.build());
-        table.parentParts.put(copy.oid, key.oid());
-        addKeysBelow(table, copy.build(), naming);
+        var referencedColumns =
+                f.columns().stream()
+                        .map(column -> referenced.column(column).name())
+                        .map(name -> requireNonNull(partition.column(name)).number())
+                        .toList();
+        copy =
+                copy.withForeign(f.withTable(partition.oid()).withColumns(referencedColumns))
+                        .withIsDeferrable(key.isDeferrable())
+                        .withIsDeferred(key.isDeferred())
+                        .withIsValidated(key.isValidated());
+        table.constraints.add(copy);
+        table.parentParts.put(copy.oid(), key.oid());
+        addKeysBelow(table, copy, naming);
     }
 
     /// Extends the foreign keys that refer to a partitioned table to its new partition.
@@ -176,11 +168,9 @@ final class ReferencedPartitions {
             if (!keys.contains(one.oid())) {
                 return one;
             }
-            var changed = new ConstraintDraft(one);
-            changed.isDeferrable = model.isDeferrable();
-            changed.isDeferred = model.isDeferred();
-            changed.isValidated = model.isValidated();
-            return changed.build();
+            return one.withIsDeferrable(model.isDeferrable())
+                    .withIsDeferred(model.isDeferred())
+                    .withIsValidated(model.isValidated());
         });
     }
 }

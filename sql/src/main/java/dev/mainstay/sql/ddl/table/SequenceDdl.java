@@ -8,7 +8,6 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Sequence;
-import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -58,7 +57,7 @@ public final class SequenceDdl {
         for (var column : List.of("last_value", "log_cnt", "is_called")) {
             number++;
             int type = number == 3 ? Oids.BOOL : Oids.INT8;
-            draft.columns.add(new ColumnDraft(number, column, type).withNotNull(true).build());
+            draft.columns.add(Column.of(number, column, type).withIsNotNull(true));
         }
         return draft;
     }
@@ -78,19 +77,7 @@ public final class SequenceDdl {
                         ? names.getLast()
                         : naming.relation(table.name, column, "seq", namespace, false);
         var given = options.apply(null, type);
-        var sequence =
-                new Sequence(
-                        given.type(),
-                        given.start(),
-                        given.increment(),
-                        given.min(),
-                        given.max(),
-                        given.cache(),
-                        given.isCycling(),
-                        table.oid,
-                        number,
-                        given.isIdentity(),
-                        given.first());
+        var sequence = given.withOwnerTable(table.oid).withOwnerColumn(number);
         var draft = draft(namespace, name, sequence);
         draft.owner = table.owner;
         draft.isUnlogged = table.isUnlogged;
@@ -207,19 +194,7 @@ public final class SequenceDdl {
 
     static Relation withOwner(Relation relation, Sequence known, int table, int column) {
         var draft = new RelationDraft(relation);
-        draft.sequence =
-                new Sequence(
-                        known.type(),
-                        known.start(),
-                        known.increment(),
-                        known.min(),
-                        known.max(),
-                        known.cache(),
-                        known.isCycling(),
-                        table,
-                        column,
-                        known.isIdentity(),
-                        known.first());
+        draft.sequence = known.withOwnerTable(table).withOwnerColumn(column);
         return draft.build();
     }
 

@@ -14,7 +14,6 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -89,7 +88,7 @@ public final class ViewDdl {
         }
         new NameAvailability(ddl).exists(namespace, name.relname(), false);
         var draft = CreateTable.draft(ddl, namespace, name.relname(), RelationKind.VIEW, false);
-        columns.forEach(column -> draft.columns.add(column.build()));
+        draft.columns.addAll(columns);
         define(draft, query);
         options(draft, statement);
         checkOption(draft.options.get("check_option"), query);
@@ -137,26 +136,27 @@ public final class ViewDdl {
     }
 
     /// Returns the query's result columns, renamed by `names`.
-    private List<ColumnDraft> columns(Query query, List<String> names, String what) {
+    private List<Column> columns(Query query, List<String> names, String what) {
 
-        var columns = new ArrayList<ColumnDraft>();
+        var columns = new ArrayList<Column>();
         for (var target : query.targets) {
             if (target.isJunk()) {
                 continue;
             }
             int at = columns.size();
             var name = at < names.size() ? names.get(at) : target.name();
-            if (columns.stream().anyMatch(column -> column.name.equals(name))) {
+            if (columns.stream().anyMatch(column -> column.name().equals(name))) {
                 throw new SqlException(
                         SqlState.DUPLICATE_COLUMN,
                         "column \"" + name + "\" specified more than once");
             }
             var expression = target.expression();
             int type = expression.type() == Oids.UNKNOWN ? Oids.TEXT : expression.type();
-            var column = new ColumnDraft(at + 1, name, type);
-            column.typmod = expression.typmod();
-            column.collation = query.collations.get(at);
-            if (column.collation == 0 && CollationCatalog.of(ddl.view()).ofType(type) != 0) {
+            var column =
+                    Column.of(at + 1, name, type)
+                            .withTypmod(expression.typmod())
+                            .withCollation(query.collations.get(at));
+            if (column.collation() == 0 && CollationCatalog.of(ddl.view()).ofType(type) != 0) {
                 throw Collator.indeterminate(
                         what.equals("view")
                                 ? "could not determine which collation to use for view column \"%s\""
@@ -176,8 +176,7 @@ public final class ViewDdl {
         return columns;
     }
 
-    private void replace(
-            Relation known, Query query, List<ColumnDraft> columns, ViewStmt statement) {
+    private void replace(Relation known, Query query, List<Column> columns, ViewStmt statement) {
         if (known.kind() != RelationKind.VIEW) {
             throw DdlErrors.wrongKind(known.name(), "a view");
         }
@@ -192,7 +191,7 @@ public final class ViewDdl {
             if (i < draft.columns.size()) {
                 checkSame(draft.columns.get(i), column);
             } else {
-                draft.columns.add(column.build());
+                draft.columns.add(column);
             }
         }
         define(draft, query);
@@ -206,33 +205,33 @@ public final class ViewDdl {
         }
     }
 
-    private void checkSame(Column old, ColumnDraft now) {
-        if (!old.name().equals(now.name)) {
+    private void checkSame(Column old, Column now) {
+        if (!old.name().equals(now.name())) {
             throw DdlErrors.invalidTable(
                             "cannot change name of view column \"%s\" to \"%s\""
-                                    .formatted(old.name(), now.name))
+                                    .formatted(old.name(), now.name()))
                     .withHint(
                             "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column"
                                     + " instead.");
         }
-        if (old.type() == now.type
-                && old.collation() != now.collation
-                && (Collation.isNew(old.collation()) || Collation.isNew(now.collation))) {
+        if (old.type() == now.type()
+                && old.collation() != now.collation()
+                && (Collation.isNew(old.collation()) || Collation.isNew(now.collation()))) {
             var collations = CollationCatalog.of(ddl.view());
             throw DdlErrors.invalidTable(
                     "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""
                             .formatted(
                                     old.name(),
                                     collations.get(old.collation()).name(),
-                                    collations.get(now.collation).name()));
+                                    collations.get(now.collation()).name()));
         }
-        if (old.type() != now.type || old.typmod() != now.typmod) {
+        if (old.type() != now.type() || old.typmod() != now.typmod()) {
             throw DdlErrors.invalidTable(
                     "cannot change data type of view column \"%s\" from %s to %s"
                             .formatted(
                                     old.name(),
                                     typeName(old.type(), old.typmod()),
-                                    typeName(now.type, now.typmod)));
+                                    typeName(now.type(), now.typmod())));
         }
     }
 
@@ -281,8 +280,7 @@ public final class ViewDdl {
                         name.relname(),
                         kind,
                         name.relpersistence() == Persistence.UNLOGGED);
-        columns(query, into.colNames(), "table")
-                .forEach(column -> draft.columns.add(column.build()));
+        draft.columns.addAll(columns(query, into.colNames(), "table"));
         draft.options = StorageParameters.TABLE.read(into.options());
         new OnCommitActions(ddl).remember(draft, into.onCommit());
         if (isView) {

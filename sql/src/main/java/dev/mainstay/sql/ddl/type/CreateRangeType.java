@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.ObjectStmt.CreateRangeStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserType;
@@ -14,7 +15,6 @@ import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.GeneratedNames;
-import dev.mainstay.sql.ddl.RoutineDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.index.OperatorClasses;
 import dev.mainstay.sql.ddl.routine.CreateRoutine;
@@ -25,6 +25,7 @@ import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.system.TypeStorage;
@@ -240,22 +241,26 @@ public final class CreateRangeType {
     ///
     /// @param source the built-in function that implements it
     private int putConstructor(UserType type, String source, ParameterMode mode, int... inputs) {
-        var draft = new RoutineDraft();
-        draft.namespace = namespace;
-        draft.name = type.name();
-        draft.owner = BuiltInObjects.SUPERUSER;
-        draft.language = "internal";
-        draft.source = source;
-        draft.parameters =
-                Arrays.stream(inputs).mapToObj(oid -> new Parameter("", mode, oid, null)).toList();
-        draft.returnType = type.oid();
-        draft.volatility = Volatility.IMMUTABLE;
-        draft.isStrict = type.kind() == TypeKind.MULTIRANGE;
-        draft.parallel = ParallelSafety.SAFE;
-        draft.cost = "1";
-        draft.references = List.of(new Reference(0, BuiltInObjects.CLASS_TYPE, type.oid(), 0));
+        var draft =
+                Routine.of(namespace, type.name(), RoutineKind.FUNCTION, BuiltInObjects.SUPERUSER)
+                        .with()
+                        .language("internal")
+                        .source(source)
+                        .parameters(
+                                Arrays.stream(inputs)
+                                        .mapToObj(oid -> new Parameter("", mode, oid, null))
+                                        .toList())
+                        .returnType(type.oid())
+                        .volatility(Volatility.IMMUTABLE)
+                        .isStrict(type.kind() == TypeKind.MULTIRANGE)
+                        .parallel(ParallelSafety.SAFE)
+                        .cost("1")
+                        .references(
+                                List.of(
+                                        new Reference(
+                                                0, BuiltInObjects.CLASS_TYPE, type.oid(), 0)));
         new CreateRoutine(ddl).store(draft, false);
-        return draft.oid;
+        return draft.oid();
     }
 
     private static SqlException syntax(String message) {

@@ -7,10 +7,10 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDomainStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateDomainStmt;
 import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.UserType.Check;
-import dev.mainstay.sql.ddl.ColumnDraft;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -149,8 +149,7 @@ public final class DomainDdl {
         if (written == null) {
             return null;
         }
-        var column = new ColumnDraft(1, name, type);
-        column.typmod = typmod;
+        var column = Column.of(1, name, type).withTypmod(typmod);
         var value = new StoredSqlWriter(ddl).value(written, column, null);
         boolean isNull =
                 value.expression() instanceof Expr.Const constant && constant.value() == null;
@@ -188,9 +187,8 @@ public final class DomainDdl {
     /// Returns a relation whose only column is VALUE, against which checks are analyzed.
     private static Relation value(int type, int typmod) {
         var draft = new RelationDraft(0, 0, "", RelationKind.COMPOSITE_TYPE, 0);
-        var column = new ColumnDraft(1, "value", type);
-        column.typmod = typmod;
-        draft.columns.add(column.build());
+        var column = Column.of(1, "value", type).withTypmod(typmod);
+        draft.columns.add(column);
         return draft.build();
     }
 
@@ -234,8 +232,7 @@ public final class DomainDdl {
     }
 
     private @Nullable String defaultOf(Expression written, UserType domain) {
-        var column = new ColumnDraft(1, domain.name(), domain.base());
-        column.typmod = domain.baseTypmod();
+        var column = Column.of(1, domain.name(), domain.base()).withTypmod(domain.baseTypmod());
         return new StoredSqlWriter(ddl).value(written, column, null).text();
     }
 
@@ -250,7 +247,7 @@ public final class DomainDdl {
             new DomainValidation(ddl, domain).check(check);
         }
         checks.add(check);
-        store(domain.withChecks(checks));
+        store(domain.withDomainChecks(checks));
     }
 
     private void remove(AlterDomainStmt statement, UserType domain, List<Check> checks) {
@@ -265,7 +262,7 @@ public final class DomainDdl {
             ddl.notice(message + ", skipping");
             return;
         }
-        ddl.put(domain.withChecks(checks));
+        ddl.put(domain.withDomainChecks(checks));
     }
 
     private void validate(AlterDomainStmt statement, UserType domain, List<Check> checks) {
@@ -276,7 +273,7 @@ public final class DomainDdl {
                 if (!check.isValidated()) {
                     new DomainValidation(ddl, domain).check(check);
                     checks.set(i, new Check(check.oid(), name, check.expression(), true));
-                    ddl.put(domain.withChecks(checks));
+                    ddl.put(domain.withDomainChecks(checks));
                 }
                 return;
             }

@@ -126,37 +126,18 @@ public final class TypeDdl {
             ddl.locks.lockExclusively(type);
             var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
             var missing = new MissingValues(ddl, type.oid());
-            ddl.put(withLabels(type, renamed(type, old, statement.newVal())));
+            ddl.put(type.withLabels(renamed(type, old, statement.newVal())));
             missing.finish();
             texts.finish();
             return;
         }
         var labels = added(type, statement);
         if (labels != null) {
-            ddl.put(withLabels(type, labels));
+            ddl.put(type.withLabels(labels));
             if (labels.stream().anyMatch(label -> !label.fraction().isEmpty())) {
                 new Reindex(ddl).updateKeysOf(type.oid());
             }
         }
-    }
-
-    private static UserType withLabels(UserType type, List<EnumValue> labels) {
-        return new UserType(
-                type.oid(),
-                type.namespace(),
-                type.name(),
-                type.kind(),
-                type.owner(),
-                type.array(),
-                List.copyOf(labels),
-                type.base(),
-                type.baseTypmod(),
-                type.dimensions(),
-                type.collation(),
-                type.isNotNull(),
-                type.defaultText(),
-                type.checks(),
-                type.references());
     }
 
     private List<EnumValue> renamed(UserType type, String old, String name) {

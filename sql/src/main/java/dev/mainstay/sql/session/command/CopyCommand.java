@@ -279,15 +279,7 @@ final class CopyCommand {
                             new ColumnRef(List.of(column.name()), false, -1),
                             -1));
         }
-        var only =
-                new RangeVar(
-                        name.catalogname(),
-                        name.schemaname(),
-                        name.relname(),
-                        false,
-                        name.relpersistence(),
-                        null,
-                        name.location());
+        var only = name.withInh(false).withAlias(null);
         return SelectStmt.of(targets, List.of(only));
     }
 

@@ -1,0 +1,36 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.statemachine.Feature;
+
+/// Chooses the storage number and the form of the entries of an index that is to be built.
+public final class IndexStorage {
+
+    private IndexStorage() {}
+
+    /// Returns the index with an empty storage, whose entries will have the newest form that every
+    /// member can maintain.
+    public static Index withNew(Index index, int number, DdlStatement ddl) {
+        return index.withStorage(number)
+                .withHasRecords(ddl.allows(Feature.ENTRY_RECORDS) && index.isComputed());
+    }
+
+    /// Returns the index with the newest key version in its outdated columns, under the same
+    /// storage number.
+    public static Index updated(Index index, DdlStatement ddl) {
+        var parts =
+                index.parts().stream()
+                        .map(part ->
+                                KeyVersions.isOutdated(part, ddl.view())
+                                        ? part.renewed(ddl.keyVersion())
+                                        : part)
+                        .toList();
+        return index.withParts(parts).withIsReady(true).withIsValid(true);
+    }
+
+    /// Returns the index under a new storage number, so that its entries must be rebuilt.
+    public static Index renumbered(Index index, DdlStatement ddl) {
+        return withNew(updated(index, ddl), ddl.newOid(), ddl);
+    }
+}
