@@ -220,7 +220,11 @@ final class LikeClause {
                 index.withName(name)
                         .withParts(parts)
                         .withIncluded(index.included().stream().map(columns::get).toList());
-        table.add(IndexStorage.withNew(copy, oid, ddl).withOid(oid).withIsValid(true));
+        table.add(
+                IndexStorage.withNew(copy, oid, ddl)
+                        .withOid(oid)
+                        .withIsReady(true)
+                        .withIsValid(true));
         copies.put(index.oid(), oid);
         for (var reference : source.references()) {
             if (reference.dependent() == index.oid()) {
