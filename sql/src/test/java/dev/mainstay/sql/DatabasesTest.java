@@ -189,8 +189,8 @@ class DatabasesTest {
                     throw e;
                 });
 
-        assertThat(a.inbox().poll()).isNull();
-        assertThat(b.inbox().poll()).isNotNull();
+        assertThat(a.context().inbox.poll()).isNull();
+        assertThat(b.context().inbox.poll()).isNotNull();
         var changes =
                 "select count(*), min(operation) from ha.changes('"
                         + lsn

@@ -39,7 +39,9 @@ class LargeStatementsTest {
 
     private List<String> heard() {
         var payloads = new ArrayList<String>();
-        for (var next = session.inbox().poll(); next != null; next = session.inbox().poll()) {
+        for (var next = session.context().inbox.poll();
+                next != null;
+                next = session.context().inbox.poll()) {
             payloads.add(next.payload());
         }
         return payloads;

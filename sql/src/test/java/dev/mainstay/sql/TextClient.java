@@ -32,7 +32,7 @@ final class TextClient implements SessionClient {
     /// What a session answers to some messages and a Sync.
     String ask(Session session, Runnable messages) {
         text.setLength(0);
-        formats = session.formats();
+        formats = session.context().env.formats();
         try {
             messages.run();
             session.sync();

@@ -105,7 +105,7 @@ final class PgClient implements SessionClient {
     /// Captures the session's output formats, such as `DateStyle`, for one statement.
     void captureFormats() {
         if (session != null) {
-            texts = session.formats();
+            texts = session.context().env.formats();
         }
     }
 

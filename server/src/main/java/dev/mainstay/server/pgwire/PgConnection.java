@@ -282,7 +282,9 @@ final class PgConnection implements Runnable {
     }
 
     private void deliver(Session session) throws IOException {
-        for (var next = session.inbox().poll(); next != null; next = session.inbox().poll()) {
+        for (var next = session.context().inbox.poll();
+                next != null;
+                next = session.context().inbox.poll()) {
             out.begin('A')
                     .putInt(next.processId())
                     .put(client.encoding().encodeLossy(next.channel()))
@@ -475,7 +477,7 @@ final class PgConnection implements Runnable {
         }
 
         private SqlException ending() {
-            var eviction = session.eviction();
+            var eviction = session.context().interrupts.eviction();
             if (eviction != null) {
                 return eviction;
             }

@@ -42,22 +42,8 @@ public interface Backend {
     /// node has lost the leadership.
     boolean isInRecovery();
 
-    /// Returns the transaction's id, and assigns one if it has none.
-    long transactionId();
-
-    /// Whether the transaction has an id, or will get one because it has written.
-    boolean hasTransactionId();
-
     /// Returns the position that local reads see while they are paused or delayed; else null.
     Cluster.@Nullable Position heldAt();
-
-    boolean isReplayPaused();
-
-    /// See `pg_wal_replay_pause()`.
-    void pauseReplay(boolean isPaused);
-
-    /// Returns the LSN up to which the current statement sees commits.
-    long snapshotLsn();
 
     /// See `pg_export_snapshot()`.
     String exportSnapshot();

@@ -135,7 +135,7 @@ public final class InterruptScope implements HeapUser.Owner {
         hasOverdueSnapshot = true;
     }
 
-    @Nullable SqlException eviction() {
+    public @Nullable SqlException eviction() {
         if (hasOverdueSnapshot) {
             return new SqlException(
                     SqlState.SNAPSHOT_TOO_OLD,

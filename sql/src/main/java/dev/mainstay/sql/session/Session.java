@@ -3,9 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
-import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +17,11 @@ public final class Session implements AutoCloseable {
     public static final @Nullable Object[] NO_ARGUMENTS = {};
 
     private final SessionContext context;
-    private final SessionClient client;
-    private final StatementCompiler compiler;
     private final PortalRunner portals;
     public final SessionActivity activity;
 
     Session(SessionContext context) {
         this.context = context;
-        this.client = context.client;
-        this.compiler = context.compiler;
         this.portals = new PortalRunner(context);
         this.activity = new SessionActivity(context);
     }
@@ -48,26 +42,12 @@ public final class Session implements AutoCloseable {
         return context.settings;
     }
 
-    /// Any thread.
-    public @Nullable ReplicationCommands replication() {
-        return context.replication;
-    }
-
     private void closeReplication() {
         var commands = context.replication;
         if (commands != null) {
             commands.closeSnapshot();
         }
         context.slots.dropTemporary();
-    }
-
-    /// Returns the current settings for converting values to and from text.
-    public Formats formats() {
-        return context.env.formats();
-    }
-
-    public NotificationQueue inbox() {
-        return context.inbox;
     }
 
     /// Returns the transaction status for ReadyForQuery: I, T or E.
@@ -96,9 +76,10 @@ public final class Session implements AutoCloseable {
             return;
         }
         var sources =
-                context.interrupts.timed(() -> context.engine().parse(text, client::sendNotice));
+                context.interrupts.timed(
+                        () -> context.engine().parse(text, context.client::sendNotice));
         if (sources.isEmpty()) {
-            client.completeEmpty();
+            context.client.completeEmpty();
         }
         context.isInMultiStatementQuery = sources.size() > 1;
         context.isInImplicitBlock = context.isInMultiStatementQuery;
@@ -131,7 +112,7 @@ public final class Session implements AutoCloseable {
         } else {
             context.statements.checkFree(name);
         }
-        var sources = context.engine().parse(text, client::sendNotice);
+        var sources = context.engine().parse(text, context.client::sendNotice);
         if (sources.size() > 1) {
             throw new SqlException(
                     SqlState.SYNTAX_ERROR,
@@ -144,7 +125,7 @@ public final class Session implements AutoCloseable {
         var source = sources.getFirst();
         context.block.checkNotFailed(source.statement());
         context.block.start(context.env.statementMicros());
-        context.statements.add(name, compiler.compile(source, types), false);
+        context.statements.add(name, context.compiler.compile(source, types), false);
     }
 
     /// Reports that the next message is a Bind, which had arrived before `statement` was parsed.
@@ -188,7 +169,7 @@ public final class Session implements AutoCloseable {
         }
         var portal = context.portals.get(name, "portal");
         if (portal.compiled.isEmpty()) {
-            client.completeEmpty();
+            context.client.completeEmpty();
             return;
         }
         activity.run(portal.compiled.source().text());
@@ -250,12 +231,6 @@ public final class Session implements AutoCloseable {
         return explained;
     }
 
-    /// Returns the error with which the node has terminated this session for lack of memory, or
-    /// null.
-    public @Nullable SqlException eviction() {
-        return context.interrupts.eviction();
-    }
-
     /// Marks the session as waiting for its client.
     public void idle() {
         context.isInImplicitBlock = false;
@@ -280,20 +255,13 @@ public final class Session implements AutoCloseable {
     /// Terminates the session as soon as possible. Any thread.
     public void terminate() {
         // In the other order, the client could be told that its statement was only cancelled.
-        client.terminate();
+        context.client.terminate();
         context.cancellation.request(Cancellation.BY_USER);
     }
 
     /// Applies `ha.on_demote` after a change of leader. Called by one background thread.
     void followRole(boolean leads) {
         if (context.role.follow(leads) && context.login.address() != null) {
-            terminate();
-        }
-    }
-
-    /// Terminates the session if it has lost an advisory lock. Any thread.
-    void checkLocks() {
-        if (context.locks.mustEndSession()) {
             terminate();
         }
     }

@@ -71,41 +71,11 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
-    public long transactionId() {
-        return context.transaction().id();
-    }
-
-    @Override
-    public boolean hasTransactionId() {
-        return context.transaction().hasId();
-    }
-
-    @Override
     public Cluster.@Nullable Position heldAt() {
         var at = context.node.transactions().store().replay().position();
         return at == null
                 ? null
                 : new Cluster.Position(at.lsn(), at.term(), at.micros() - EPOCH_MICROS);
-    }
-
-    @Override
-    public boolean isReplayPaused() {
-        return context.node.transactions().store().replay().isPaused();
-    }
-
-    @Override
-    public void pauseReplay(boolean isPaused) {
-        var replay = context.node.transactions().store().replay();
-        if (isPaused) {
-            replay.pause();
-        } else {
-            replay.resume();
-        }
-    }
-
-    @Override
-    public long snapshotLsn() {
-        return context.transaction().snapshots().lsn();
     }
 
     @Override

@@ -66,7 +66,7 @@ public final class SessionContext {
     public final SessionLocks sessionLocks;
     final SessionSlots slots = new SessionSlots(this);
     public final ListenState listening;
-    final NotificationQueue inbox;
+    public final NotificationQueue inbox;
     public final InterruptScope interrupts;
     final SessionServices sessionServices;
     public final EngineServices engineServices;
@@ -89,7 +89,7 @@ public final class SessionContext {
 
     /// Null unless the client has connected with `replication=database`. Volatile: written before
     /// the first message, and read by other sessions.
-    volatile @Nullable ReplicationCommands replication;
+    public volatile @Nullable ReplicationCommands replication;
 
     private long statement;
 

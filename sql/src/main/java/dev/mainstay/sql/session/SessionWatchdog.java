@@ -26,7 +26,7 @@ final class SessionWatchdog {
             session.terminate();
         } else {
             watchdog.checkSnapshotAge();
-            watchdog.checkExportedSnapshot(session.replication());
+            watchdog.checkExportedSnapshot();
         }
     }
 
@@ -77,7 +77,8 @@ final class SessionWatchdog {
     }
 
     /// Ends the export of a slot's snapshot that is too old.
-    private void checkExportedSnapshot(@Nullable ReplicationCommands replication) {
+    private void checkExportedSnapshot() {
+        var replication = context.replication;
         if (replication != null && replication.snapshotAgeNanos() > limitNanos()) {
             context.client.ifIdle(replication::closeSnapshot);
         }

@@ -212,7 +212,9 @@ public final class Sessions implements Backends, AutoCloseable {
     /// locks back, as if their server had died. Must be called often.
     public void renewLocks() {
         transactions.lockOwners().followLeader();
-        open.values().forEach(Session::checkLocks);
+        open.values().stream()
+                .filter(one -> one.context().locks.mustEndSession())
+                .forEach(Session::terminate);
     }
 
     /// Applies `ha.on_demote` to all sessions. Called by one thread when this node has begun or
@@ -242,7 +244,8 @@ public final class Sessions implements Backends, AutoCloseable {
         var taken = new ArrayList<Long>();
         for (var session : open.values()) {
             long age =
-                    new SessionWatchdog(session.context()).snapshotAgeNanos(session.replication());
+                    new SessionWatchdog(session.context())
+                            .snapshotAgeNanos(session.context().replication);
             if (age > 0) {
                 taken.add(System.nanoTime() - age);
             }

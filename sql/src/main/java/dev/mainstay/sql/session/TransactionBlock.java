@@ -8,7 +8,6 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import java.util.ArrayList;
@@ -40,14 +39,11 @@ public final class TransactionBlock {
         }
     }
 
+    private final SessionContext context;
     private final TransactionManager transactions;
     private final SessionSettings settings;
-    private final SessionRole role;
     private final TransactionModes modes;
-    private final SessionCommits commits;
 
-    private final SessionLocks session;
-    private final HeldAdvisoryLocks advisory;
     private final List<Savepoint> savepoints = new ArrayList<>();
 
     /// Volatile: other threads read it to cancel it.
@@ -63,13 +59,10 @@ public final class TransactionBlock {
     private final ReadMode readMode;
 
     TransactionBlock(SessionContext context) {
+        this.context = context;
         transactions = context.node.transactions();
         settings = context.settings;
-        role = context.role;
         modes = context.modes;
-        commits = context.commits;
-        session = context.sessionLocks;
-        advisory = context.locks;
         readMode = new ReadMode(settings);
     }
 
@@ -92,7 +85,7 @@ public final class TransactionBlock {
             settings.begin();
             modes.reset();
             startMicros = nowMicros;
-            commits.async.beginTransaction();
+            context.commits.async.beginTransaction();
             state = State.IMPLICIT;
         }
     }
@@ -105,10 +98,10 @@ public final class TransactionBlock {
     /// Before a statement that reads, waits until the session's asynchronous commits are visible.
     /// Returns whether it had to wait.
     boolean awaitAsyncCommits(boolean isProven, Runnable check) {
-        if (!commits.async.isInFlight() || !(isProven || modes.isSnapshotKept())) {
+        if (!context.commits.async.isInFlight() || !(isProven || modes.isSnapshotKept())) {
             return false;
         }
-        commits.async.await(check);
+        context.commits.async.await(check);
         return true;
     }
 
@@ -116,7 +109,7 @@ public final class TransactionBlock {
     /// proven fresh, since a later statement may read from it.
     Transaction beginStatement(ReadProof proof) {
         var current = transaction();
-        session.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
+        context.sessionLocks.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
         long timeout = settings.limits().lockTimeoutMillis();
         if (timeout != lockTimeoutMillis) {
             lockTimeoutMillis = timeout;
@@ -127,7 +120,7 @@ public final class TransactionBlock {
         // A session that chose to read without the leader does not ask it for locks either.
         boolean hasLeader =
                 recency.mode() == Recency.Mode.STRICT || !transactions.store().isStandby();
-        current.tables().setLocksReads(!modes.isLocal() && !role.isStandby() && hasLeader);
+        current.tables().setLocksReads(!modes.isLocal() && !context.role.isStandby() && hasLeader);
         if (!modes.hasSnapshot()) {
             current.tables().deferSnapshot();
         }
@@ -144,10 +137,13 @@ public final class TransactionBlock {
         var current = transaction;
         if (current == null) {
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
-            session.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
+            context.sessionLocks.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
             current =
                     transactions.begin(
-                            modes.level(), modes.neverWrites(), lockTimeoutMillis, session);
+                            modes.level(),
+                            modes.neverWrites(),
+                            lockTimeoutMillis,
+                            context.sessionLocks);
             transaction = current;
         }
         return current;
@@ -164,16 +160,13 @@ public final class TransactionBlock {
         return transaction;
     }
 
-    public void savepoint(String name, long portals, Runnable undo) {
+    public void savepoint(String name) {
+        long portals = context.portals.created();
+        var undo = context.listening.mark();
         settings.savepoint(savepoints.size());
+        int mark = transaction().savepoints().mark();
         savepoints.add(
-                new Savepoint(
-                        name,
-                        transaction().savepoints().mark(),
-                        advisory.mark(),
-                        portals,
-                        modes.current(),
-                        undo));
+                new Savepoint(name, mark, context.locks.mark(), portals, modes.current(), undo));
     }
 
     public void release(String name) {
@@ -183,22 +176,21 @@ public final class TransactionBlock {
         savepoints.subList(index, savepoints.size()).clear();
     }
 
-    /// Executes ROLLBACK TO. Returns the number of portals at the savepoint; the caller closes
-    /// later ones.
-    public long rollbackTo(String name) {
+    /// Executes ROLLBACK TO.
+    public void rollbackTo(String name) {
         int index = find(name);
         while (savepoints.size() > index + 1) {
             savepoints.removeLast();
         }
         var savepoint = savepoints.get(index);
         transaction().savepoints().rollbackTo(savepoint.mark());
-        advisory.rollbackTo(savepoint.advisory());
+        context.locks.rollbackTo(savepoint.advisory());
         settings.rollbackTo(index);
         savepoint.undo().run();
         modes.restore(savepoint.modes());
         // An exception block of PL/pgSQL sets savepoints without BEGIN.
         state = state == State.IMPLICIT ? state : State.OPEN;
-        return savepoint.portals();
+        context.portals.rollbackTo(savepoint.portals());
     }
 
     private int find(String name) {
@@ -217,10 +209,10 @@ public final class TransactionBlock {
 
     /// @param asyncAuthor null for a synchronous commit
     void commit(SessionAsyncCommits.@Nullable Author asyncAuthor) {
-        var current = commits.attempt() == null ? transaction : transaction();
+        var current = context.commits.attempt() == null ? transaction : transaction();
         try {
             if (current != null) {
-                commits.commit(current, asyncAuthor);
+                context.commits.commit(current, asyncAuthor);
             }
             settings.commit();
         } catch (RuntimeException | Error e) {
@@ -246,7 +238,7 @@ public final class TransactionBlock {
     }
 
     private void forget() {
-        commits.setIdempotencyKey("");
+        context.commits.setIdempotencyKey("");
         transaction = null;
         savepoints.clear();
         state = State.IDLE;
@@ -263,7 +255,7 @@ public final class TransactionBlock {
         } else if (current != null) {
             current.savepoints().unlockSince(savepoints.getLast().mark());
         }
-        advisory.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().advisory());
+        context.locks.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().advisory());
         settings.abort(savepoints.size());
     }
 

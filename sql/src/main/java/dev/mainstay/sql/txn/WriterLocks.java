@@ -27,13 +27,11 @@ public final class WriterLocks {
     private final Transaction transaction;
     private final ReplicatedStore store;
     private final OwnedLocks locks;
-    private final ReadSet readSet;
 
     WriterLocks(Transaction transaction) {
         this.transaction = transaction;
         store = transaction.store();
         locks = transaction.locks;
-        readSet = transaction.readSet();
     }
 
     /// Locks a unique key in order to insert it. Returns false, without the lock, if another
@@ -51,7 +49,7 @@ public final class WriterLocks {
             return false;
         }
         if (hasFixedSnapshot() && transaction.getCommitted(key) != null) {
-            if (readSet.covers(key)) {
+            if (transaction.readSet().covers(key)) {
                 throw ReusedKeys.keyWasFreed();
             }
             transaction.reusedKeys.markLocked();
@@ -199,7 +197,7 @@ public final class WriterLocks {
     public void checkNotSeenFree(byte[] key, byte[] row) {
         if (transaction.isolation() == Isolation.SERIALIZABLE
                 && isAfterSnapshot(key)
-                && (readSet.covers(key) || readSet.covers(row))) {
+                && (transaction.readSet().covers(key) || transaction.readSet().covers(row))) {
             throw ReadSet.readsChanged();
         }
     }

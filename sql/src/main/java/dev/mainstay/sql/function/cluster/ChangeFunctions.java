@@ -20,7 +20,9 @@ public final class ChangeFunctions {
     private ChangeFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.zero("ha_snapshot_lsn", call -> call.env().session().backend().snapshotLsn())
+        builtins.zero(
+                        "ha_snapshot_lsn",
+                        call -> call.env().session().current().transaction().snapshots().lsn())
                 .one("ha_lsn_of_revision", (call, revision) -> history(call).lsnOf(int8(revision)))
                 .one("ha_revision_of_lsn", (call, lsn) -> history(call).revisionOf(int8(lsn)))
                 .rows("ha_changes", ChangeFunctions::changes);

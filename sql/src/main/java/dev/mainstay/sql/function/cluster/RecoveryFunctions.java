@@ -71,7 +71,7 @@ public final class RecoveryFunctions {
     }
 
     private static boolean isPaused(CallSite call) {
-        return call.env().session().backend().isReplayPaused();
+        return call.env().session().current().transaction().store().replay().isPaused();
     }
 
     private static Object pause(CallSite call, boolean isPaused) {
@@ -83,7 +83,12 @@ public final class RecoveryFunctions {
                             "recovery cannot be paused on a member that votes")
                     .withDetail("ha.allow_voter_pause is off.");
         }
-        call.env().session().backend().pauseReplay(isPaused);
+        var replay = call.env().session().current().transaction().store().replay();
+        if (isPaused) {
+            replay.pause();
+        } else {
+            replay.resume();
+        }
         return "";
     }
 

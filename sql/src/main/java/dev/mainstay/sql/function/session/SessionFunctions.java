@@ -12,6 +12,7 @@ import dev.mainstay.sql.service.BackendSignals.Signal;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.NotificationChannels;
 import dev.mainstay.sql.setting.ServerVersion;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
@@ -48,10 +49,7 @@ public final class SessionFunctions {
                 .zero("pg_current_xact_id", SessionFunctions::transactionId)
                 .zero(
                         "pg_current_xact_id_if_assigned",
-                        call ->
-                                backend(call).hasTransactionId()
-                                        ? backend(call).transactionId()
-                                        : null)
+                        call -> transaction(call).hasId() ? transaction(call).id() : null)
                 .one("pg_xact_status", (call, id) -> backend(call).transactionStatus(int8(id)))
                 .one("ha_outcome", (call, key) -> backend(call).outcome(of(key).toString()))
                 .zero("pg_postmaster_start_time", call -> backends(call).startMicros())
@@ -95,12 +93,16 @@ public final class SessionFunctions {
     }
 
     private static Object transactionId(CallSite call) {
-        if (backend(call).isStandby() && !backend(call).hasTransactionId()) {
+        if (backend(call).isStandby() && !transaction(call).hasId()) {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute pg_current_xact_id() during recovery");
         }
-        return backend(call).transactionId();
+        return transaction(call).id();
+    }
+
+    private static Transaction transaction(CallSite call) {
+        return call.env().session().current().transaction();
     }
 
     private static Backend backend(CallSite call) {

@@ -174,7 +174,7 @@ final class SessionRoutineHost implements RoutineHost {
     public Savepoint savepoint() {
         // No client can write such a name.
         var name = "\0" + ++savepoints;
-        context.block.savepoint(name, context.portals.created(), context.listening.mark());
+        context.block.savepoint(name);
         return new Savepoint() {
             @Override
             public void release() {
@@ -184,7 +184,7 @@ final class SessionRoutineHost implements RoutineHost {
 
             @Override
             public void rollback() {
-                context.portals.rollbackTo(context.block.rollbackTo(name));
+                context.block.rollbackTo(name);
                 if (context.isViewFixed()) {
                     context.env.renewSearchPath();
                 } else {

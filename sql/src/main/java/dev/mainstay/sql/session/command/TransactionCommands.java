@@ -99,8 +99,7 @@ final class TransactionCommands {
 
     private RunningStatement savepoint(@Nullable String name) {
         checkBlock("SAVEPOINT");
-        context.block.savepoint(
-                String.valueOf(name), context.portals.created(), context.listening.mark());
+        context.block.savepoint(String.valueOf(name));
         return RunningStatement.done("SAVEPOINT");
     }
 
@@ -108,7 +107,7 @@ final class TransactionCommands {
         if (context.block.state() != TransactionBlock.State.FAILED) {
             checkBlock("ROLLBACK TO SAVEPOINT");
         }
-        context.portals.rollbackTo(context.block.rollbackTo(String.valueOf(name)));
+        context.block.rollbackTo(String.valueOf(name));
         context.env.forgetCatalog();
         return RunningStatement.done("ROLLBACK");
     }

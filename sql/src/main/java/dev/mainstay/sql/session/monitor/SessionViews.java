@@ -203,7 +203,7 @@ public final class SessionViews implements ServerRows {
         for (var session : sessions.open()) {
             var row = row(session.activity.now());
             var client = session.context().client.isConsole() ? "console" : "client backend";
-            var type = session.replication() == null ? client : "walsender";
+            var type = session.context().replication == null ? client : "walsender";
             row.put(
                     "backend_type",
                     sessions.subscriptions.containsKey(session.processId())
@@ -218,7 +218,7 @@ public final class SessionViews implements ServerRows {
     private List<Map<String, @Nullable Object>> senders() {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : context.node.open()) {
-            var replication = session.replication();
+            var replication = session.context().replication;
             if (replication != null) {
                 var row = row(session.activity.now());
                 row.putAll(replication.status());
