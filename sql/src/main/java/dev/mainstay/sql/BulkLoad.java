@@ -8,7 +8,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.kind.RelationKind;
@@ -21,6 +20,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ final class BulkLoad implements Rows {
             Rows given,
             @Nullable Expression where,
             StatementContext work,
-            TableAccess tables,
+            StoredTables tables,
             Execution execution) {
         var input = new Plan.ValuesScan(table.name(), List.of(), table.columns().size(), COST);
         var rules = RowRuleReader.read(table, new SessionPlanContext(work.env(), tables));

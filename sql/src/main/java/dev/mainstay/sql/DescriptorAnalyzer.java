@@ -10,7 +10,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
-import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.Planner;
@@ -23,6 +22,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.service.DomainConstraints;
 import dev.mainstay.sql.service.TableRules;
 import dev.mainstay.sql.table.LargeValues;
+import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -37,9 +37,9 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
     private static final long POLICY_MEMORY = 4 << 20;
 
     private final Env env;
-    private final TableAccess tables;
+    private final StoredTables tables;
 
-    DescriptorAnalyzer(Env env, TableAccess tables) {
+    DescriptorAnalyzer(Env env, StoredTables tables) {
         this.env = env;
         this.tables = tables;
     }

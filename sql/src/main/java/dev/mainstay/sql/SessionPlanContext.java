@@ -5,7 +5,6 @@ import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
-import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.expression.ConstantFolding;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TypeKind;
@@ -16,6 +15,7 @@ import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.routine.SqlFunctionInliner;
+import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.PgArray;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class SessionPlanContext implements PlanContext {
     private static final double PAST_ROWS_MIN = 10_000;
 
     private final Env env;
-    private final TableAccess tables;
+    private final StoredTables tables;
     private @Nullable Execution execution;
 
     private final @Nullable SqlFunctionInliner inliner;
@@ -55,14 +55,14 @@ final class SessionPlanContext implements PlanContext {
 
     /// Creates a context that inlines no functions, for a plan whose privileges nobody checks
     /// later.
-    SessionPlanContext(Env env, TableAccess tables) {
+    SessionPlanContext(Env env, StoredTables tables) {
         this(env, tables, null, NO_ARGUMENTS);
     }
 
     /// @param arguments the parameter values of a custom plan; none for a generic plan
     SessionPlanContext(
             Env env,
-            TableAccess tables,
+            StoredTables tables,
             @Nullable SqlFunctionInliner inliner,
             @Nullable Object[] arguments) {
         this.env = env;
@@ -136,7 +136,7 @@ final class SessionPlanContext implements PlanContext {
     /// on disk lacks deleted rows. So a past table never counts as small, and is searched by its
     /// keys.
     private Statistics.Table pastStatistics(Relation table) {
-        var analyzed = new CatalogStatistics(catalog());
+        var analyzed = new CatalogStatistics(catalog(), tables.statistics);
         var sized = new SizedStatistics(analyzed, catalog(), new Sizes()).sized(table, null);
         double rows = Math.max(PAST_ROWS_MIN, sized == null ? 0 : sized.rows());
         var stored = catalog().statistics(table.oid());
@@ -148,7 +148,7 @@ final class SessionPlanContext implements PlanContext {
     }
 
     private Optional<Statistics.Table> sized(int oid) {
-        var analyzed = new CatalogStatistics(catalog());
+        var analyzed = new CatalogStatistics(catalog(), tables.statistics);
         return Optional.ofNullable(
                 new SizedStatistics(analyzed, catalog(), new Sizes()).table(oid));
     }

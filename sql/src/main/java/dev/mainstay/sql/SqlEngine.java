@@ -43,6 +43,7 @@ import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.maintenance.ReindexAndCluster;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.memory.HeapUser;
+import dev.mainstay.sql.memory.ParallelWorkers;
 import dev.mainstay.sql.parse.NormalizedStatement;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.plan.Planner;
@@ -116,6 +117,7 @@ public final class SqlEngine implements Engine {
             new BoundedCache<>(FINGERPRINT_BYTES_KEPT);
     private final StatementPlanner planner;
     private final PlanCache plans = new PlanCache();
+    private final ParallelWorkers workers = new ParallelWorkers();
 
     public SqlEngine(TransactionManager transactions, Cluster cluster) {
         this(transactions, cluster, Publishers.NONE, ScanHelpers.NONE);
@@ -154,7 +156,7 @@ public final class SqlEngine implements Engine {
     /// Creates the server of other nodes' parallel scans.
     public RangeServer rangeServer(Sessions sessions) {
         return new RangeServer(
-                transactions.store(), tables, sessions::currentCatalog, RangeSteps::new);
+                transactions.store(), tables, workers, sessions::currentCatalog, RangeSteps::new);
     }
 
     @Override
@@ -165,6 +167,7 @@ public final class SqlEngine implements Engine {
                 cluster,
                 publishers,
                 scanHelpers,
+                workers,
                 analyzer,
                 analyzer,
                 display,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.script.Server;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import org.junit.jupiter.api.AfterEach;
@@ -52,11 +52,11 @@ class ThresholdPathsTest {
             })
     void writesLocksSortsAndHashes_spill(String statement) {
         run("set work_mem = '1GB'; begin");
-        long before = TempFile.filesCreated();
+        long before = TempDirectory.SYSTEM.filesCreated();
 
         run(statement);
 
-        assertThat(TempFile.filesCreated() > before).isEqualTo(IS_TINY);
+        assertThat(TempDirectory.SYSTEM.filesCreated() > before).isEqualTo(IS_TINY);
     }
 
     @Test

@@ -30,6 +30,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
@@ -118,9 +119,10 @@ public final class SqlServer implements AutoCloseable {
                 new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
         var timeout = config.limits().requestTimeout();
         var store = new GatewayStore(gateway, formats, dependencies.link, asyncCommits, timeout);
-        TempFile.useDirectory(
-                identity.directory().resolve("temp"), config.raft().diskReserveBytes());
-        var transactions = new TransactionManager(store);
+        var temp =
+                TempDirectory.open(
+                        identity.directory().resolve("temp"), config.raft().diskReserveBytes());
+        var transactions = new TransactionManager(store, temp);
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log = new LogStatistics(dependencies.gauges, identity.entryDirectory(), store.times());

@@ -23,7 +23,6 @@ import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.OpenSnapshots;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
@@ -215,7 +214,7 @@ final class SqlUpkeep implements AutoCloseable {
         if (retained.isDue()) {
             var limits = gateway.limitDroppedRows(retained.bytes());
             // Dropped rows take no more of the disk than they leave free.
-            long room = Math.max(0, TempFile.spareBytes());
+            long room = Math.max(0, transactions.tempDirectory().spareBytes());
             retained.release(limits.floor(), Math.min(limits.bytes(), room));
         }
         var end = Deadline.in(CLEANUP_MAX);

@@ -40,7 +40,7 @@ final class ApplyLoop {
     private final Subscription subscription;
     private final SubscriptionSession session;
     private final ChangeReceiver receiver;
-    private final StreamedTransactions streamed = new StreamedTransactions();
+    private final StreamedTransactions streamed;
     private final Map<Integer, RemoteRelation> relations = new HashMap<>();
 
     /// The transaction that has failed last, before which to commit; 0 for none.
@@ -71,6 +71,7 @@ final class ApplyLoop {
             long barrierLsn) {
         this.subscription = subscription;
         this.session = session;
+        streamed = new StreamedTransactions(session.tempDirectory());
         this.receiver = receiver;
         this.barrierLsn = barrierLsn;
         appliedLsn = session.position();

@@ -1,5 +1,6 @@
 package dev.mainstay.server.subscription;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamedTransactions implements AutoCloseable {
     private static final int BLOCK_BYTES = Thresholds.of(64 << 10, 64);
 
+    private final TempDirectory temp;
     private final Map<Integer, Spool> open = new HashMap<>();
 
     /// The transaction between Stream Start and Stream Stop.
@@ -24,7 +26,7 @@ final class StreamedTransactions implements AutoCloseable {
 
     /// The messages of one transaction, in blocks. Blocks and messages begin with their length.
     private static final class Spool {
-        final TempFile file = TempFile.ofNode();
+        final TempFile file;
         final ByteSink block = new ByteSink(BLOCK_BYTES);
 
         /// The number of messages so far.
@@ -35,6 +37,10 @@ final class StreamedTransactions implements AutoCloseable {
 
         /// The ranges of messages that were rolled back: their first number, and their end.
         final TreeMap<Long, Long> aborted = new TreeMap<>();
+
+        Spool(TempFile file) {
+            this.file = file;
+        }
 
         void flush() {
             if (block.size() > 0) {
@@ -49,8 +55,12 @@ final class StreamedTransactions implements AutoCloseable {
         return current != null;
     }
 
+    StreamedTransactions(TempDirectory temp) {
+        this.temp = temp;
+    }
+
     void start(int xid) {
-        current = open.computeIfAbsent(xid, _ -> new Spool());
+        current = open.computeIfAbsent(xid, _ -> new Spool(temp.get()));
     }
 
     void stop() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
@@ -116,7 +117,7 @@ class SqlReplicationTest {
         member.remoteSessions()
                 .open(
                         new RemoteSessionService.Service(
-                                new TransactionManager(store).locks(),
+                                new TransactionManager(store, TempDirectory.SYSTEM).locks(),
                                 question -> question,
                                 () -> {},
                                 () -> member.store().position().revision(),
@@ -228,7 +229,7 @@ class SqlReplicationTest {
     void aMemberThatDeviates_refusesQueriesAndConnections_untilItIsWell() throws Exception {
         var wrong = members.followersOf(members.awaitLeader()).getFirst();
         var store = replica(wrong, Client.PATIENCE);
-        var transactions = new TransactionManager(store);
+        var transactions = new TransactionManager(store, TempDirectory.SYSTEM);
         var options =
                 MemoryServer.over(transactions).cluster(cluster(wrong)).member(wrong.id().name());
         try (var server = options.start();
@@ -331,7 +332,7 @@ class SqlReplicationTest {
     /// @param acknowledged receives the ids of the commits that returned before a majority had them
     private static void commitAsync(
             GatewayStore store, SessionAsyncCommits session, int first, List<Long> acknowledged) {
-        var transactions = new TransactionManager(store);
+        var transactions = new TransactionManager(store, TempDirectory.SYSTEM);
         long term = store.term();
         for (int number = first; number < first + 3 && store.term() == term; number++) {
             var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);

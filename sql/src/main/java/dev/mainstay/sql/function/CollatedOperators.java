@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// collation without a field for it. A variant belongs only to the variant of its family. Hence an
 /// index or an order of another collation never matches. An operator that does not depend on the
 /// collator, such as `=` under a deterministic one, has no variant.
+///
+/// The numbers belong to the process, not to a node: a variant depends on no catalog, and equal
+/// collators share one number. Numbers are never freed, because any plan may still hold one.
 public final class CollatedOperators {
 
     private record Variant(int plain, Collator collator) {}

@@ -2,6 +2,7 @@
 /// Start at [NodeHeap]. [ForcedCollection] finds out how much of the heap is live. [CheckedText]
 /// and [CheckedByteStream] ask for room before they copy a large value. [SqlThreads] gives all SQL
 /// code the same stack, and [Containment] treats work outside a session like a statement.
+/// [ParallelWorkers] limits the threads of parallel scans.
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked

@@ -16,17 +16,21 @@ import org.jspecify.annotations.Nullable;
 /// Decodes the statistics that ANALYZE stored in the catalog, as PostgreSQL reads `pg_statistic`.
 public final class CatalogStatistics implements Statistics {
 
-    /// The size of the cache of decoded statistics, which all sessions share.
-    private static final long CACHED_BYTES_MAX = 32 << 20;
-
-    private static final BoundedCache<Long, Decoded> DECODED = new BoundedCache<>(CACHED_BYTES_MAX);
-
     private final CatalogView catalog;
+    private final BoundedCache<Long, Decoded> decoded;
 
     private record Decoded(long analyzed, long version, Table table) {}
 
-    public CatalogStatistics(CatalogView catalog) {
+    /// The decoded statistics of one node, which all its sessions share. Thread-safe.
+    public static final class Cache {
+        private static final long BYTES_MAX = 32 << 20;
+
+        private final BoundedCache<Long, Decoded> decoded = new BoundedCache<>(BYTES_MAX);
+    }
+
+    public CatalogStatistics(CatalogView catalog, Cache cache) {
         this.catalog = catalog;
+        decoded = cache.decoded;
     }
 
     @Override
@@ -37,13 +41,12 @@ public final class CatalogStatistics implements Statistics {
             return null;
         }
         long key = (long) catalog.databaseOid() << 32 | Integer.toUnsignedLong(relation);
-        var known = DECODED.get(key);
+        var known = decoded.get(key);
         if (known == null
                 || known.analyzed() != stored.analyzed()
                 || known.version() != table.version()) {
             known = new Decoded(stored.analyzed(), table.version(), read(stored, table));
-
-            DECODED.put(key, known);
+            decoded.put(key, known);
         }
         return known.table();
     }

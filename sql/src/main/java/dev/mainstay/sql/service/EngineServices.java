@@ -1,11 +1,14 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.memory.ParallelWorkers;
+
 /// The services that the engine and the node provide to one session. `SqlEngine` creates them; the
 /// [Cluster], the [Publishers] and the [ScanHelpers] come from the server.
 public record EngineServices(
         Cluster cluster,
         Publishers publishers,
         ScanHelpers scanHelpers,
+        ParallelWorkers workers,
         TableRules tableRules,
         DomainConstraints domainConstraints,
         StoredSqlDisplay storedSql,

@@ -38,6 +38,7 @@ public final class InterruptScope implements HeapUser.Owner {
         this.context = context;
         files =
                 new TempFileQuota(
+                        context.node.transactions().tempDirectory(),
                         () -> context.settings.limits().tempFileKilobytes(),
                         context.counters.tempFiles,
                         context.counters.tempBytes);

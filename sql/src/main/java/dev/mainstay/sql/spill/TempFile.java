@@ -4,10 +4,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// A temporary file that grows at its end. The file is created by the first write and unlinked once
@@ -15,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The file is no `FileChannel`, because an interrupt of one reader would close a channel for all.
 public final class TempFile implements AutoCloseable {
-
-    /// The free space is measured whenever this process has written so many bytes.
-    private static final long MEASURE_BYTES = 8 << 20;
 
     /// The JDK copies each transfer through native memory of the same size.
     private static final int TRANSFER_BYTES = 1 << 20;
@@ -29,15 +22,7 @@ public final class TempFile implements AutoCloseable {
 
     private static final long SYNC_BYTES = 4 << 20;
 
-    private static final AtomicLong UNSYNCED = new AtomicLong();
-    private static final LongAdder FILES = new LongAdder();
-    private static final AtomicLong UNMEASURED = new AtomicLong();
-
-    /// Volatile, like the next: written by the thread that starts the node.
-    private static volatile @Nullable Path directory;
-
-    private static volatile long reserveBytes;
-
+    private final TempDirectory directory;
     private final @Nullable TempFileQuota quota;
     private @Nullable RandomAccessFile file;
     private long size;
@@ -48,48 +33,16 @@ public final class TempFile implements AutoCloseable {
 
     private boolean isClosed;
 
-    private TempFile(@Nullable TempFileQuota quota) {
+    TempFile(TempDirectory directory, @Nullable TempFileQuota quota) {
+        this.directory = directory;
         this.quota = quota;
     }
 
-    /// Returns a file that counts against the `temp_file_limit` of this thread's session.
+    /// Returns a file in the directory of this thread's session, which counts against the session's
+    /// `temp_file_limit`.
     public static TempFile ofSession() {
-        return new TempFile(TempFileQuota.current());
-    }
-
-    /// Returns a file that only the disk limits.
-    public static TempFile ofNode() {
-        return new TempFile(null);
-    }
-
-    /// Creates or empties the directory in which this process makes its files from now on.
-    ///
-    /// @param reserve the bytes of the disk that temporary files leave to the store and the log
-    public static void useDirectory(Path path, long reserve) throws IOException {
-        try (var leftovers = Files.newDirectoryStream(Files.createDirectories(path))) {
-            for (var leftover : leftovers) {
-                Files.deleteIfExists(leftover);
-            }
-        }
-        directory = path;
-        reserveBytes = reserve;
-    }
-
-    /// Returns how many bytes of the disk are free beyond the reserve; negative if it is in use.
-    public static long spareBytes() {
-        return directory().toFile().getUsableSpace() - reserveBytes;
-    }
-
-    private static Path directory() {
-        var chosen = directory;
-        return chosen != null && Files.isDirectory(chosen)
-                ? chosen
-                : Path.of(System.getProperty("java.io.tmpdir"));
-    }
-
-    /// Returns how many files this process has created.
-    public static long filesCreated() {
-        return FILES.sum();
+        var quota = TempFileQuota.current();
+        return new TempFile(quota == null ? TempDirectory.SYSTEM : quota.directory, quota);
     }
 
     public synchronized long size() {
@@ -102,7 +55,7 @@ public final class TempFile implements AutoCloseable {
             quota.charge(length);
         }
         try {
-            checkFreeSpace(length);
+            directory.checkFreeSpace(length);
             var open = seek(size);
             for (int done = 0; done < length; done += TRANSFER_BYTES) {
                 open.write(bytes, done, Math.min(TRANSFER_BYTES, length - done));
@@ -119,24 +72,16 @@ public final class TempFile implements AutoCloseable {
 
     private void syncIfDue(RandomAccessFile open, int appended) throws IOException {
         unsyncedBytes += appended;
-        if (UNSYNCED.addAndGet(appended) > UNSYNCED_BYTES_MAX && unsyncedBytes >= SYNC_BYTES) {
+        if (directory.unsynced.addAndGet(appended) > UNSYNCED_BYTES_MAX
+                && unsyncedBytes >= SYNC_BYTES) {
             open.getFD().sync();
             forgetUnsynced();
         }
     }
 
     private void forgetUnsynced() {
-        UNSYNCED.addAndGet(-unsyncedBytes);
+        directory.unsynced.addAndGet(-unsyncedBytes);
         unsyncedBytes = 0;
-    }
-
-    private static void checkFreeSpace(int length) throws IOException {
-        if (UNMEASURED.addAndGet(length) >= MEASURE_BYTES) {
-            if (spareBytes() < length) {
-                throw new IOException("No space left on device");
-            }
-            UNMEASURED.set(0);
-        }
     }
 
     /// Fills the first `length` bytes of an array from an offset of the file.
@@ -161,7 +106,7 @@ public final class TempFile implements AutoCloseable {
             throw new IOException("the file is closed");
         }
         if (file == null) {
-            file = create();
+            file = directory.createUnlinked();
             pointer = 0;
             if (quota != null) {
                 quota.opened(this);
@@ -173,16 +118,6 @@ public final class TempFile implements AutoCloseable {
             file.seek(offset);
         }
         return file;
-    }
-
-    private static RandomAccessFile create() throws IOException {
-        var path = Files.createTempFile(directory(), "mainstay-", ".tmp");
-        try {
-            FILES.increment();
-            return new RandomAccessFile(path.toFile(), "rw");
-        } finally {
-            Files.deleteIfExists(path);
-        }
     }
 
     private void refund(long bytes) {

@@ -15,6 +15,7 @@ public final class TempFileQuota {
 
     private static final ThreadLocal<@Nullable TempFileQuota> CURRENT = new ThreadLocal<>();
 
+    final TempDirectory directory;
     private final LongSupplier limitKilobytes;
     private final LongAdder files;
     private final LongAdder written;
@@ -25,7 +26,12 @@ public final class TempFileQuota {
 
     /// @param limitKilobytes supplies a negative number for no limit
     /// @param files counts the files that are created, and `bytes` what is written to them
-    public TempFileQuota(LongSupplier limitKilobytes, LongAdder files, LongAdder bytes) {
+    public TempFileQuota(
+            TempDirectory directory,
+            LongSupplier limitKilobytes,
+            LongAdder files,
+            LongAdder bytes) {
+        this.directory = directory;
         this.files = files;
         written = bytes;
         this.limitKilobytes = limitKilobytes;

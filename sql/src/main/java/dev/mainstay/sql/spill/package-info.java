@@ -1,7 +1,7 @@
 /// Temporary files, and a sorted map that moves from the heap into such files as it grows. Start at
 /// [SpillMap].
 ///
-/// - Files: [TempFile], [TempFileQuota].
+/// - Files: [TempDirectory], [TempFile], [TempFileQuota].
 /// - Sorting: [KeySorter], and [RunMerge] for all that merge sorted runs.
 /// - The map: [SpillMap], [SpillCursor], [Version].
 /// - The map's files: [SortedRun], [RunWriter], [RunPosition], [RunBlock], [RunCompaction],

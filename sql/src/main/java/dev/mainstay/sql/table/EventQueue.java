@@ -2,7 +2,6 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.store.RowStore;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.DeferredChecks;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.Arrays;
@@ -76,7 +75,7 @@ final class EventQueue {
     /// Returns a store for rows that a writing statement collects. PostgreSQL needs no temporary
     /// file for these rows, so they do not count against `temp_file_limit`.
     static RowStore newStore(Transaction transaction) {
-        return new RowStore(transaction.collectionLimit(), TempFile::ofNode);
+        return new RowStore(transaction.collectionLimit(), transaction.tempDirectory());
     }
 
     void add(Action action, @Nullable Object[] arguments) {

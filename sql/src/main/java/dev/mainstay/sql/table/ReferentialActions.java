@@ -10,7 +10,6 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -274,7 +273,7 @@ final class ReferentialActions {
         // parent. If a candidate is gone once it is locked, scan again: it may have moved, or more
         // may follow it.
         long atMost = strength == RowLockMode.KEY_SHARE ? 1 : Long.MAX_VALUE;
-        try (var gone = new SpillMap(transaction.collectionLimit(), TempFile::ofNode);
+        try (var gone = new SpillMap(transaction.collectionLimit(), transaction.tempDirectory());
                 var candidates = EventQueue.newStore(transaction);
                 var found = EventQueue.newStore(transaction)) {
             boolean isRescan = false;

@@ -3,7 +3,6 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -41,7 +40,8 @@ final class StatementTriggerState {
     private final SpillMap written;
 
     StatementTriggerState(Execution execution) {
-        written = new SpillMap(execution.transaction().collectionLimit(), TempFile::ofNode);
+        var transaction = execution.transaction();
+        written = new SpillMap(transaction.collectionLimit(), transaction.tempDirectory());
         execution.onClose(written::close);
     }
 

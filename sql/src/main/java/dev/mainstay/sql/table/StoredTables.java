@@ -15,6 +15,7 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.CatalogStatistics;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
@@ -40,6 +41,7 @@ public final class StoredTables implements TableAccess {
 
     private final TableLayouts layouts = new TableLayouts();
     private final CatalogHistory pastCatalogs = new CatalogHistory();
+    public final CatalogStatistics.Cache statistics = new CatalogStatistics.Cache();
     private final RowNumbers numbers;
     final ModifiedRowCounts modified;
 

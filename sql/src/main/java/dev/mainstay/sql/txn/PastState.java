@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.History;
@@ -102,7 +103,8 @@ public final class PastState implements AutoCloseable {
             return new CommittedCursor(view.records(from, to, isDescending));
         }
         var stored = history.records(range, revision, isDescending, Interrupts::check);
-        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, isDescending, false);
+        return new MergedCursor(
+                stored, new WriteBuffer(TempDirectory.SYSTEM, 0), 0, from, to, isDescending, false);
     }
 
     @Override

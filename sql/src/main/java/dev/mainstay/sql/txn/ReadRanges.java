@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -31,6 +32,7 @@ final class ReadRanges {
     /// The heap bytes of a range, beside its bounds.
     private static final int OVERHEAD = 100;
 
+    private final TempDirectory temp;
     private final long heapLimit;
 
     /// The exact ranges that are not in the file.
@@ -54,7 +56,8 @@ final class ReadRanges {
     record State(int count, Position since) {}
 
     /// @param heapLimit the bytes of ranges on the heap, and so in the commit, at which they spill
-    ReadRanges(long heapLimit) {
+    ReadRanges(TempDirectory temp, long heapLimit) {
+        this.temp = temp;
         this.heapLimit = heapLimit;
         room = heapLimit;
     }
@@ -92,7 +95,7 @@ final class ReadRanges {
             var to = range.to();
             block.blob(range.from().bytes()).blob(to == null ? new byte[0] : to.bytes());
         }
-        file = file == null ? TempFile.ofNode() : file;
+        file = file == null ? temp.get() : file;
         file.append(block.toByteArray(), block.size());
         blocks.add(block.size());
     }

@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command.Expect;
@@ -49,9 +49,10 @@ public final class ReadSet {
             ReplicatedStore store,
             WriteBuffer buffer,
             PrivateRanges privateRanges,
+            TempDirectory temp,
             long heapLimit) {
-        keys = new SpillMap(heapLimit, TempFile::ofNode);
-        ranges = new ReadRanges(heapLimit);
+        keys = new SpillMap(heapLimit, temp);
+        ranges = new ReadRanges(temp, heapLimit);
         this.store = store;
         this.buffer = buffer;
         this.privateRanges = privateRanges;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -47,8 +47,9 @@ public final class RowMoves {
             Transaction transaction,
             ReplicatedStore store,
             PrivateRanges privateRanges,
+            TempDirectory temp,
             long heapLimit) {
-        origins = new SpillMap(heapLimit, TempFile::ofNode);
+        origins = new SpillMap(heapLimit, temp);
         this.privateRanges = privateRanges;
         this.transaction = transaction;
         this.store = store;

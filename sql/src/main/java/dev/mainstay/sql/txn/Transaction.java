@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.owner.LocalLockOwners;
@@ -37,6 +38,7 @@ public final class Transaction {
     private volatile Isolation isolation;
 
     private boolean isReadOnly;
+    private final TempDirectory temp;
     private final long heapLimit;
 
     /// Whether [Feature#LARGE_TRANSACTIONS] was allowed when the transaction last asked.
@@ -72,26 +74,32 @@ public final class Transaction {
             SessionLocks session,
             Isolation isolation,
             boolean isReadOnly,
+            TempDirectory temp,
             long heapLimit) {
         this.store = store;
+        this.temp = temp;
         this.heapLimit = heapLimit;
-        buffer = new WriteBuffer(heapLimit);
+        buffer = new WriteBuffer(temp, heapLimit);
         number = new TransactionId(store, ids::begin);
         this.session = session;
         this.locks = new OwnedLocks(owners, session.processId(), false, session::deadlockMillis);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
         privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, ids, locks);
-        readSet = new ReadSet(store, buffer, privateRanges, heapLimit / 2);
+        readSet = new ReadSet(store, buffer, privateRanges, temp, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
         keyLocks = new KeyLocks(this, store);
-        moves = new RowMoves(this, store, privateRanges, collectionLimit());
+        moves = new RowMoves(this, store, privateRanges, temp, collectionLimit());
         reusedKeys = new ReusedKeys(store);
         savepoints = new Savepoints(this);
     }
 
     public ReplicatedStore store() {
         return store;
+    }
+
+    public TempDirectory tempDirectory() {
+        return temp;
     }
 
     /// Returns the heap bytes at which something that a statement collects for each row spills.
@@ -201,7 +209,7 @@ public final class Transaction {
     /// Like an ascending [#scan], but ignores own writes and adds nothing to the read set.
     public KeyCursor scanCommitted(byte[] from, byte[] to) {
         var stored = snapshots.current().view().records(from, to, false);
-        return new MergedCursor(stored, new WriteBuffer(0), 0, from, to, false, false);
+        return new MergedCursor(stored, new WriteBuffer(temp, 0), 0, from, to, false, false);
     }
 
     /// Returns this transaction's latest write of a key, or else its newest committed version,

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.sql.txn.owner.LocalLockOwners;
@@ -36,6 +37,7 @@ public final class TransactionManager {
     private static final long MOVES_PAUSE_NANOS = 30_000_000_000L;
 
     private final ReplicatedStore store;
+    private final TempDirectory temp;
     private final long heapLimit;
     private final LeaderLocks locks;
     private final LocalLockOwners owners;
@@ -53,20 +55,26 @@ public final class TransactionManager {
 
     private record Block(long next, long end, long size) {}
 
-    public TransactionManager(ReplicatedStore store) {
-        this(store, HEAP_BYTES);
+    public TransactionManager(ReplicatedStore store, TempDirectory temp) {
+        this(store, temp, HEAP_BYTES);
     }
 
     /// @param heapLimit see [#HEAP_BYTES]
-    TransactionManager(ReplicatedStore store, long heapLimit) {
+    TransactionManager(ReplicatedStore store, TempDirectory temp, long heapLimit) {
+        this.temp = temp;
         this.heapLimit = heapLimit;
         this.store = store;
-        owners = new LocalLockOwners(store, row -> RowMoves.locate(store, row), heapLimit / 4);
+        owners =
+                new LocalLockOwners(store, row -> RowMoves.locate(store, row), temp, heapLimit / 4);
         locks = owners.locks();
         moves = new MoveCleanup(store, MOVES_PAUSE_NANOS);
         attempts = new IdempotentAttempts(store);
         leaderSnapshots = new LeaderSnapshots(store);
         asyncCommits = new AsyncCommits(store, ids);
+    }
+
+    public TempDirectory tempDirectory() {
+        return temp;
     }
 
     public ReplicatedStore store() {
@@ -84,7 +92,7 @@ public final class TransactionManager {
     public Transaction begin(
             Isolation isolation, boolean isReadOnly, long lockTimeoutMillis, SessionLocks session) {
         var transaction =
-                new Transaction(store, ids, owners, session, isolation, isReadOnly, heapLimit);
+                new Transaction(store, ids, owners, session, isolation, isReadOnly, temp, heapLimit);
         transaction.locks().setTimeoutMillis(lockTimeoutMillis);
         return transaction;
     }

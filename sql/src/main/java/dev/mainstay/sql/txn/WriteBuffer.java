@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.spill.Version;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -42,8 +42,8 @@ final class WriteBuffer {
     record State(long versions, long limitedBytes) {}
 
     /// @param heapLimit the bytes on the heap at which the buffer is full
-    WriteBuffer(long heapLimit) {
-        versions = new SpillMap(heapLimit, TempFile::ofNode);
+    WriteBuffer(TempDirectory temp, long heapLimit) {
+        versions = new SpillMap(heapLimit, temp);
     }
 
     /// Adds a write. The caller spills the buffer when it is full.

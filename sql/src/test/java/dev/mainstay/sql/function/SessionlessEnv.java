@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 
@@ -12,7 +13,9 @@ import dev.mainstay.sql.txn.TransactionManager;
 public interface SessionlessEnv extends Env {
 
     SqlEngine ENGINE =
-            new SqlEngine(new TransactionManager(new MemoryReplica()), new OneNodeCluster());
+            new SqlEngine(
+                    new TransactionManager(new MemoryReplica(), TempDirectory.SYSTEM),
+                    new OneNodeCluster());
 
     @Override
     default EngineServices engine() {

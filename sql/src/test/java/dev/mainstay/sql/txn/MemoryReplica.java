@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.sql.txn.store.CommitCommands;
@@ -133,7 +134,11 @@ public final class MemoryReplica implements ReplicatedStore {
 
     /// @param heapLimit the bytes at which transactions spill
     public TransactionManager newTransactionManager(long heapLimit) {
-        transactions = new TransactionManager(this, heapLimit);
+        return newTransactionManager(TempDirectory.SYSTEM, heapLimit);
+    }
+
+    public TransactionManager newTransactionManager(TempDirectory temp, long heapLimit) {
+        transactions = new TransactionManager(this, temp, heapLimit);
         return transactions;
     }
 

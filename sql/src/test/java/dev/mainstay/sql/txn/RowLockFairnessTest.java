@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RowLockFairnessTest {
     private static final Key ROW = Key.wrap(new byte[] {'t', 0, 0, 0, 1, 1});
 
-    private final LockTable table = new LockTable(Long.MAX_VALUE);
+    private final LockTable table = new LockTable(TempDirectory.SYSTEM, Long.MAX_VALUE);
     private int sessions;
 
     private Owner owner() {

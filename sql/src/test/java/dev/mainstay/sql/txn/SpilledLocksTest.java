@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -68,11 +68,11 @@ class SpilledLocksTest {
 
     @Test
     void requests_getTheSameAnswersAsWithoutSpilling() {
-        long files = TempFile.filesCreated();
+        long files = TempDirectory.SYSTEM.filesCreated();
         var plain = new MemoryReplica().newTransactionManager(Long.MAX_VALUE);
 
         assertThat(answers(leader)).isEqualTo(answers(plain)).contains(true, false);
-        assertThat(TempFile.filesCreated()).isGreaterThan(files);
+        assertThat(TempDirectory.SYSTEM.filesCreated()).isGreaterThan(files);
     }
 
     /// Lets three transactions lock, weaken and roll back at random, without waiting.
@@ -158,7 +158,7 @@ class SpilledLocksTest {
 
     @Test
     void aReservation_holdsBackOneTable_andKeepsItsHistory() {
-        var table = new LockTable(HEAP_LIMIT);
+        var table = new LockTable(TempDirectory.SYSTEM, HEAP_LIMIT);
         table.beginTerm(2);
         var owner = new LockTable.Owner(2, 1);
         var granted = new LockRequest(Key.wrap(row(1, 1)), RowLockMode.UPDATE.mode());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.statemachine.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -181,7 +181,7 @@ class SpilledTransactionTest {
     void readsAndCommits_matchTheModel(int seed, int heapLimit, int keys) {
         transactions = replica.newTransactionManager(heapLimit);
         var random = new Random(seed + Long.getLong("seed", 0));
-        long files = TempFile.filesCreated();
+        long files = TempDirectory.SYSTEM.filesCreated();
         for (int round = 0; round < 2; round++) {
             var run = new Run(random, keys);
             for (int i = 0; i < 4_000; i++) {
@@ -192,7 +192,7 @@ class SpilledTransactionTest {
 
             assertThat(committed()).isEqualTo(List.copyOf(run.newest.entrySet()));
         }
-        assertThat(TempFile.filesCreated()).isGreaterThan(files);
+        assertThat(TempDirectory.SYSTEM.filesCreated()).isGreaterThan(files);
     }
 
     @ParameterizedTest

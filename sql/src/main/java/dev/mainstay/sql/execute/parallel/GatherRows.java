@@ -6,6 +6,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.memory.ParallelWorkers;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Gather;
@@ -134,7 +135,8 @@ public final class GatherRows implements Rows {
             askNodes();
         }
         for (int i = 0; i < gather.workers(); i++) {
-            var worker = ParallelWorkers.tryStart(ParallelPlanner.workersMax(env), this::work);
+            var worker =
+                    env.engine().workers().tryStart(ParallelPlanner.workersMax(env), this::work);
             if (worker != null) {
                 workers.add(worker);
             }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.parallel;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.memory.ParallelWorkers;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.plan.tree.Plan;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class RangeRun {
     @Nullable List<@Nullable Object[]> run() {
         var noFiles =
                 new TempFileQuota(
+                        TempDirectory.SYSTEM,
                         () -> {
                             throw env.abandon();
                         },

@@ -5,6 +5,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.execute.store.PortableRows;
+import dev.mainstay.sql.memory.ParallelWorkers;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.PastState;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record RangeServer(
         ReplicatedStore store,
         TableAccess tables,
+        ParallelWorkers workers,
         IntFunction<CatalogView> catalogs,
         Function<Fragment, FragmentSteps> steps) {
 
@@ -58,7 +60,7 @@ public record RangeServer(
             var run = open(in, PastState.of(view, revision), database, catalog, isLate);
             var answer = new AtomicReference<byte @Nullable []>();
             var worker =
-                    ParallelWorkers.tryStart(
+                    workers.tryStart(
                             ParallelWorkers.processors(),
                             () -> {
                                 var rows = run.run();

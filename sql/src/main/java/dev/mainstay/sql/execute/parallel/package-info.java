@@ -2,8 +2,7 @@
 /// Start at [GatherRows].
 ///
 /// - The decision: [ParallelPlanner], [FragmentSafety].
-/// - Running ranges: [GatherRows], [RangeQueue], [RangeRun], [FragmentSteps], [WorkerEnv],
-///   [ParallelWorkers].
+/// - Running ranges: [GatherRows], [RangeQueue], [RangeRun], [FragmentSteps], [WorkerEnv].
 /// - Other nodes: [RangeRequest], [PlanTuples], [RangeServer].
 @NullMarked
 package dev.mainstay.sql.execute.parallel;

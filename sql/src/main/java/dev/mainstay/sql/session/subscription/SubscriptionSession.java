@@ -12,6 +12,7 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.SubscriptionStatus;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.sql.subscription.SubscriptionStore.Errors;
@@ -93,6 +94,10 @@ public final class SubscriptionSession implements AutoCloseable {
         changes = new SubscriptionChanges(context, tables);
         status = new SubscriptionStatus(subscription.oid(), session.processId());
         node.subscriptions.put(session.processId(), status);
+    }
+
+    public TempDirectory tempDirectory() {
+        return context.node.transactions().tempDirectory();
     }
 
     /// Reads how far the subscription has come, after waiting for DDL on it and for undecided

@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn.lock;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -72,8 +73,8 @@ public final class LockTable {
     }
 
     /// @param heapLimit the heap bytes of one owner's row locks at which they spill
-    public LockTable(long heapLimit) {
-        spilled = new SpilledOwners(queues, heapLimit);
+    public LockTable(TempDirectory temp, long heapLimit) {
+        spilled = new SpilledOwners(queues, temp, heapLimit);
     }
 
     /// Takes a lock. Returns false if it is not free and `isWaiting` is false.

@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn.lock;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.spill.RunCompaction;
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -43,8 +43,8 @@ public final class SpilledLocks implements AutoCloseable {
     }
 
     /// @param heapLimit the bytes of released locks that are collected before they are written
-    public SpilledLocks(long heapLimit) {
-        changes = new SpillMap(heapLimit, TempFile::ofNode);
+    public SpilledLocks(TempDirectory temp, long heapLimit) {
+        changes = new SpillMap(heapLimit, temp);
     }
 
     /// Adds the modes of each key. Fails with 53100 on a full disk, and may then have added them.

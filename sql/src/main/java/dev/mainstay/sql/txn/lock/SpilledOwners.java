@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn.lock;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
@@ -15,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class SpilledOwners {
 
     private final Map<Key, LockQueue> queues;
+    private final TempDirectory temp;
     private final long heapLimit;
     private final Map<Owner, SpilledLocks> locks = new HashMap<>();
 
     /// @param heapLimit the heap bytes of one owner's locks at which they spill
-    SpilledOwners(Map<Key, LockQueue> queues, long heapLimit) {
+    SpilledOwners(Map<Key, LockQueue> queues, TempDirectory temp, long heapLimit) {
         this.queues = queues;
+        this.temp = temp;
         this.heapLimit = heapLimit;
     }
 
@@ -36,7 +39,7 @@ final class SpilledOwners {
             }
         }
         if (!rows.isEmpty()) {
-            locks.computeIfAbsent(owner, _ -> new SpilledLocks(heapLimit)).addAll(rows);
+            locks.computeIfAbsent(owner, _ -> new SpilledLocks(temp, heapLimit)).addAll(rows);
         }
         for (var held = owner.held.iterator(); held.hasNext(); ) {
             var queue = held.next();

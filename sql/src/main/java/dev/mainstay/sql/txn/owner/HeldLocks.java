@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn.owner;
 
 import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.sql.txn.lock.LockRequest;
@@ -31,6 +31,7 @@ final class HeldLocks {
     /// The most locks that the leader gets in one call.
     private static final int PIECE = Thresholds.of(2_048, 3);
 
+    private final TempDirectory temp;
     private final long heapLimit;
 
     /// The modes of each key that are on the heap, as a bit set. A key may have further modes in
@@ -51,7 +52,8 @@ final class HeldLocks {
     private @Nullable SpillMap undo;
 
     /// @param heapLimit the heap bytes of locks at which they spill
-    HeldLocks(long heapLimit) {
+    HeldLocks(TempDirectory temp, long heapLimit) {
+        this.temp = temp;
         this.heapLimit = heapLimit;
     }
 
@@ -86,7 +88,8 @@ final class HeldLocks {
         var rows = new HashMap<>(recent);
         rows.keySet().removeIf(key -> !LockRequest.isRow(key));
         if (!rows.isEmpty()) {
-            var older = Objects.requireNonNullElseGet(spilled, () -> new SpilledLocks(heapLimit));
+            var older =
+                    Objects.requireNonNullElseGet(spilled, () -> new SpilledLocks(temp, heapLimit));
             spilled = older;
             rows.keySet().forEach(key -> reservations.put(LockRequest.reservation(key), 0));
             older.addAll(rows);
@@ -111,7 +114,7 @@ final class HeldLocks {
 
     long mark() {
         if (undo == null) {
-            undo = new SpillMap(heapLimit, TempFile::ofNode);
+            undo = new SpillMap(heapLimit, temp);
         }
         return undo.mark();
     }

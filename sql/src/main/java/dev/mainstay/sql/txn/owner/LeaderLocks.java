@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn.owner;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.FollowingRequests;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
@@ -91,8 +92,9 @@ public final class LeaderLocks {
             ReplicatedStore store,
             UnaryOperator<RowPosition> locator,
             Runnable ownReclaims,
+            TempDirectory temp,
             long heapLimit) {
-        table = new LockTable(heapLimit);
+        table = new LockTable(temp, heapLimit);
         following = new FollowingRequests(table, locator);
         this.ownReclaims = ownReclaims;
         this.store = store;

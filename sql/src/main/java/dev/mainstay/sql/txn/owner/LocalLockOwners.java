@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn.owner;
 
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.RowPosition;
@@ -21,6 +22,8 @@ public final class LocalLockOwners {
     /// The heap bytes of one owner's row locks at which they spill.
     final long heapLimit;
 
+    final TempDirectory temp;
+
     public final LoadedKeys loadedKeys = new LoadedKeys();
 
     private final ReplicatedStore store;
@@ -28,10 +31,14 @@ public final class LocalLockOwners {
     private final Set<OwnedLocks> all = ConcurrentHashMap.newKeySet();
 
     public LocalLockOwners(
-            ReplicatedStore store, UnaryOperator<RowPosition> locator, long heapLimit) {
+            ReplicatedStore store,
+            UnaryOperator<RowPosition> locator,
+            TempDirectory temp,
+            long heapLimit) {
+        this.temp = temp;
         this.heapLimit = heapLimit;
         this.store = store;
-        this.locks = new LeaderLocks(store, locator, this::reclaimAll, heapLimit);
+        this.locks = new LeaderLocks(store, locator, this::reclaimAll, temp, heapLimit);
     }
 
     public LeaderLocks locks() {

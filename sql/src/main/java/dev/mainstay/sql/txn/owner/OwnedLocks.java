@@ -76,7 +76,7 @@ public final class OwnedLocks {
             LocalLockOwners owners, int session, boolean isOnNode, LongSupplier deadlockMillis) {
         this.deadlockMillis = deadlockMillis;
         this.owners = owners;
-        held = new HeldLocks(owners.heapLimit);
+        held = new HeldLocks(owners.temp, owners.heapLimit);
         this.session = session;
         this.isOnNode = isOnNode;
     }

@@ -1,9 +1,7 @@
-package dev.mainstay.sql.execute.parallel;
+package dev.mainstay.sql.memory;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.memory.NodeHeap;
-import dev.mainstay.sql.memory.SqlThreads;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -11,23 +9,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The threads of parallel scans, which all sessions of the process share. Nothing waits for a
-/// worker: whoever gets none does the work itself. Thread-safe.
-final class ParallelWorkers {
+/// The threads of parallel scans, which all sessions of one node share. Nothing waits for a worker:
+/// whoever gets none does the work itself. Thread-safe.
+public final class ParallelWorkers {
 
-    private static final AtomicInteger RUNNING = new AtomicInteger();
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
-    private ParallelWorkers() {}
+    private final AtomicInteger running = new AtomicInteger();
 
-    static int processors() {
+    public static int processors() {
         return PROCESSORS;
     }
 
     /// Starts a worker unless `limit` workers are running. Returns null if it did not, else a
     /// future that completes when the worker no longer counts as running.
-    static @Nullable Future<?> tryStart(int limit, Runnable work) {
-        if (RUNNING.getAndUpdate(running -> running < limit ? running + 1 : running) >= limit) {
+    public @Nullable Future<?> tryStart(int limit, Runnable work) {
+        if (running.getAndUpdate(count -> count < limit ? count + 1 : count) >= limit) {
             return null;
         }
         try {
@@ -38,19 +35,19 @@ final class ParallelWorkers {
                             work.run();
                         } finally {
                             NodeHeap.OF_PROCESS.done();
-                            RUNNING.decrementAndGet();
+                            running.decrementAndGet();
                         }
                     });
         } catch (SqlException _) {
             // The system has no thread left.
-            RUNNING.decrementAndGet();
+            running.decrementAndGet();
             return null;
         }
     }
 
     /// Waits for a worker whose ranges were abandoned, and has it notice that within a long
     /// function call too.
-    static void awaitAbandoned(Future<?> worker) {
+    public static void awaitAbandoned(Future<?> worker) {
         if (worker.isDone()) {
             return;
         }
@@ -63,7 +60,7 @@ final class ParallelWorkers {
     }
 
     /// Returns false if the worker is still running after `millis`.
-    static boolean await(Future<?> worker, long millis) {
+    public static boolean await(Future<?> worker, long millis) {
         try {
             worker.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
