@@ -31,7 +31,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.spill.TempDirectory;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
 import java.io.IOException;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
@@ -26,6 +25,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.setting.StandbyNames;
+import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression.FuncCall;
-import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.query.Expr;
@@ -144,10 +143,6 @@ final class AnalysisState {
     /// defaults, and with a view as its target.
     boolean keepsWrites() {
         return !expandsViews;
-    }
-
-    int resolve(TypeName name) {
-        return TypeResolver.resolve(name, catalog, searchPath).type();
     }
 
     /// Reports to the context that the statement names an object in this schema.

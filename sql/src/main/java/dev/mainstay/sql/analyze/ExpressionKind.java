@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 enum ExpressionKind {
     OTHER("?", Allowed.ALL),
     JOIN_ON("JOIN/ON", "JOIN conditions", null, Allowed.NOTHING),
-    JOIN_USING("JOIN/USING", "JOIN conditions", null, Allowed.NOTHING),
     FROM_SUBSELECT("sub-SELECT in FROM", Allowed.NOTHING),
     FROM_FUNCTION("function in FROM", "functions in FROM", null, Allowed.SETS),
     WHERE("WHERE", Allowed.NOTHING),
@@ -20,9 +19,7 @@ enum ExpressionKind {
     WINDOW_ROWS("window ROWS", "window definitions", null, Allowed.NOTHING),
     WINDOW_GROUPS("window GROUPS", "window definitions", null, Allowed.NOTHING),
     SELECT_TARGET("SELECT", Allowed.ALL),
-    INSERT_TARGET("INSERT", Allowed.SETS),
     UPDATE_SOURCE("UPDATE", Allowed.NOTHING),
-    UPDATE_TARGET("UPDATE", Allowed.NOTHING),
     MERGE_WHEN("MERGE WHEN", "MERGE WHEN conditions", null, Allowed.NOTHING),
     GROUP_BY("GROUP BY", Allowed.SETS),
     ORDER_BY("ORDER BY", Allowed.ALL),

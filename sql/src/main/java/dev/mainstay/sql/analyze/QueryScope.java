@@ -64,8 +64,6 @@ final class QueryScope {
     /// The table that INSERT, UPDATE or DELETE writes.
     @Nullable Relation target;
 
-    @Nullable NamespaceItem targetItem;
-
     QueryScope(AnalysisState analysis, @Nullable QueryScope parent) {
         this.analysis = analysis;
         this.parent = parent;

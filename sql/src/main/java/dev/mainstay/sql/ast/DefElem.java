@@ -11,7 +11,7 @@ public record DefElem(
         @Nullable String defnamespace, String defname, @Nullable Value arg, int location) {
 
     public sealed interface Value
-            permits Scalar, Names, Star, Roles, Nested, TypeName, SessionStmt.VariableSetStmt {
+            permits Scalar, Names, Star, Roles, TypeName, SessionStmt.VariableSetStmt {
 
         /// Returns the value as plain text.
         String text();
@@ -43,14 +43,6 @@ public record DefElem(
         @Override
         public String text() {
             return String.join(", ", roles.stream().map(RoleSpec::text).toList());
-        }
-    }
-
-    /// A list of options as the value of an option.
-    public record Nested(List<DefElem> options) implements Value {
-        @Override
-        public String text() {
-            return "";
         }
     }
 

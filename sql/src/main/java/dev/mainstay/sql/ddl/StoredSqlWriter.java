@@ -194,9 +194,4 @@ public final class StoredSqlWriter {
     public Stored key(Expression written, Relation relation) {
         return stored(analyze(written, relation, DdlExpressionKind.INDEX, 0, -1), relation);
     }
-
-    /// Analyzes the USING clause of ALTER COLUMN … TYPE.
-    Expr transform(Expression written, Relation relation) {
-        return analyze(written, relation, DdlExpressionKind.TRANSFORM, 0, -1);
-    }
 }

@@ -181,10 +181,6 @@ final class SqlWriter {
         isPrefixing = true;
     }
 
-    @Nullable DeparseLevel level() {
-        return level;
-    }
-
     /// Returns the query level that is being written.
     DeparseLevel query() {
         return up(0);

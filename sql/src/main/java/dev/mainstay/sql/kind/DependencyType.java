@@ -16,10 +16,6 @@ public enum DependencyType implements LetterCode {
         this.letter = letter;
     }
 
-    public static DependencyType of(char letter) {
-        return LetterCode.find(values(), letter);
-    }
-
     @Override
     public char letter() {
         return letter;

@@ -12,10 +12,6 @@ public enum Persistence implements LetterCode {
         this.letter = letter;
     }
 
-    public static Persistence of(char letter) {
-        return LetterCode.find(values(), letter);
-    }
-
     @Override
     public char letter() {
         return letter;

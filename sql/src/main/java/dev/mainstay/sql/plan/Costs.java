@@ -231,13 +231,4 @@ final class Costs {
         double total = left.total() + right.total() + (left.rows() + right.rows()) * OPERATOR;
         return new Plan.Cost(total, total, Math.max(1, left.rows() / 2), left.width());
     }
-
-    Plan.Cost joined(Plan.Cost left, Plan.Cost right) {
-        double rows = Math.max(1, left.rows() * right.rows() / 10);
-        return new Plan.Cost(
-                left.startup() + right.startup(),
-                left.total() + left.rows() * right.total() + rows * TUPLE,
-                rows,
-                left.width() + right.width());
-    }
 }

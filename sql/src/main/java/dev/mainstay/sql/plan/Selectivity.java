@@ -34,10 +34,6 @@ final class Selectivity {
     /// See [JoinGraph#impliedFilters]. The rows that these filters drop must not count twice.
     private final Map<Expr, List<Expr>> impliedFilters;
 
-    Selectivity(ColumnEstimates estimates) {
-        this(estimates, Map.of());
-    }
-
     Selectivity(ColumnEstimates estimates, Map<Expr, List<Expr>> impliedFilters) {
         this.impliedFilters = impliedFilters;
         this.estimates = estimates;

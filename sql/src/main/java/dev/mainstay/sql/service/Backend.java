@@ -61,10 +61,6 @@ public interface Backend {
     /// Returns a setting's value in its base unit, as `pg_settings` shows it.
     @Nullable String rawSetting(String name);
 
-    List<Cursor> cursors();
-
-    List<Prepared> preparedStatements();
-
     /// One end of a connection.
     record Address(String host, int port) {}
 

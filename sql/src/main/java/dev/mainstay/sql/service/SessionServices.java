@@ -11,7 +11,6 @@ public record SessionServices(
         NotificationChannels channels,
         ServerRows serverRows,
         CurrentTransaction current,
-        CommittedCatalog committedCatalog,
         AuditLog auditLog,
         BackendSignals signals,
         ReplicationSlots slots,

@@ -7,7 +7,6 @@ import dev.mainstay.sql.setting.SessionSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// A session's prepared statements. The protocol's Parse and SQL's PREPARE share one namespace. The
 /// unnamed statement has the empty name.
@@ -50,10 +49,6 @@ public final class NamedStatements {
                     SqlState.DUPLICATE_PSTATEMENT,
                     "prepared statement \"" + name + "\" already exists");
         }
-    }
-
-    @Nullable Named find(String name) {
-        return byName.get(name);
     }
 
     public Named get(String name) {

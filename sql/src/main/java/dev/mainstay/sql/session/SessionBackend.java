@@ -7,7 +7,6 @@ import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.statemachine.Feature;
 import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Answers what SQL functions ask about their session, its transaction and its node.
@@ -99,16 +98,6 @@ public final class SessionBackend implements Backend {
     @Override
     public @Nullable String rawSetting(String name) {
         return context.settings.value(name);
-    }
-
-    @Override
-    public List<Cursor> cursors() {
-        return context.portals.all();
-    }
-
-    @Override
-    public List<Prepared> preparedStatements() {
-        return context.statements.all();
     }
 
     @Override

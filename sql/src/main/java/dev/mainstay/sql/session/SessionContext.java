@@ -16,7 +16,6 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.InternalCommits;
-import dev.mainstay.sql.txn.store.Recency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -150,7 +149,6 @@ public final class SessionContext {
                         listening,
                         node.engine().views(this),
                         this::transaction,
-                        () -> catalog.newest(node.transactions(), databaseOid, Recency.STRICT),
                         (function, detail) -> client.audit(new AuditedChange(function, detail)),
                         new SessionSignals(this),
                         slots,

@@ -279,10 +279,6 @@ public final class PrivateRanges {
         }
     }
 
-    boolean isEmpty() {
-        return ranges.isEmpty();
-    }
-
     boolean hasSent() {
         return !ranges.isEmpty() && ranges.stream().anyMatch(PrivateRange::isMarked);
     }

@@ -92,7 +92,8 @@ public final class TransactionManager {
     public Transaction begin(
             Isolation isolation, boolean isReadOnly, long lockTimeoutMillis, SessionLocks session) {
         var transaction =
-                new Transaction(store, ids, owners, session, isolation, isReadOnly, temp, heapLimit);
+                new Transaction(
+                        store, ids, owners, session, isolation, isReadOnly, temp, heapLimit);
         transaction.locks().setTimeoutMillis(lockTimeoutMillis);
         return transaction;
     }

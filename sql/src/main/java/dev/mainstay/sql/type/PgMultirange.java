@@ -10,8 +10,4 @@ public record PgMultirange(List<PgRange> ranges) {
     public PgMultirange {
         ranges = List.copyOf(ranges);
     }
-
-    public boolean isEmpty() {
-        return ranges.isEmpty();
-    }
 }
