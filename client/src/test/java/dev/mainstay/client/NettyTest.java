@@ -14,6 +14,7 @@ import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -26,7 +27,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -112,10 +112,7 @@ class NettyTest {
 
     @Test
     void refusedConnection_meansThatNothingWasSent() throws IOException {
-        int port;
-        try (var socket = new ServerSocket(0)) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.one();
 
         try (var database = connect(port, Duration.ofMillis(300))) {
             assertThatThrownBy(() -> database.put("k", "v"))

@@ -7,7 +7,6 @@ import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
@@ -17,6 +16,8 @@ import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
 import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -52,7 +53,7 @@ record InProcessNode(Path file, NodeConfig config) {
 
         for (var use : List.of("sql", "grpc", "raft", "http")) {
 
-            all.add("listen.%s_port = %d".formatted(use, LocalGroup.freePort()));
+            all.add("listen.%s_port = %d".formatted(use, FreePorts.one()));
         }
 
         var file = Files.write(folder.resolve(name + ".conf"), all);
@@ -141,25 +142,17 @@ record InProcessNode(Path file, NodeConfig config) {
     }
 
     /// Waits until a statement returns `expected`. The node may be starting meanwhile.
-    void awaitSql(String text, String expected) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (true) {
-            String found;
-            try {
-                found = sql(text);
-            } catch (SQLException e) {
-                found = e.getSQLState() + " " + e.getMessage();
-            }
-            if (expected.equals(found)) {
-                return;
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(
-                        "%s: %s returns %s, not %s"
-                                .formatted(config.name(), text, found, expected));
-            }
-            Thread.sleep(50);
-        }
+    void awaitSql(String text, String expected) {
+        Await.value(
+                "%s: %s returns %s".formatted(config.name(), text, expected),
+                () -> {
+                    try {
+                        return sql(text);
+                    } catch (SQLException e) {
+                        return e.getSQLState() + " " + e.getMessage();
+                    }
+                },
+                expected::equals);
     }
 
     /// Returns the status of a health check.

@@ -36,14 +36,13 @@ import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.trust.ExposureCheck;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -131,15 +130,9 @@ class LockedNodeTest {
         AUDIT.setLevel(null);
     }
 
-    /// All ports are held at once, so that none is chosen twice.
-    private static void choosePorts() throws IOException {
-        var held = new ArrayList<ServerSocket>();
+    private static void choosePorts() {
         for (var use : List.of("sql", "grpc", "raft", "http")) {
-            held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            SETTINGS.put("listen." + use + "_port", held.getLast().getLocalPort());
-        }
-        for (var socket : held) {
-            socket.close();
+            SETTINGS.put("listen." + use + "_port", FreePorts.one());
         }
     }
 

@@ -3,9 +3,8 @@ package dev.mainstay.server;
 import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.support.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.ZipInputStream;
 
 /// Runs today's node on a data directory of an earlier build.
@@ -34,7 +32,7 @@ final class OldData implements AutoCloseable {
                         "node.directory",
                         directory.toString(),
                         "listen.sql_port",
-                        freePorts(),
+                        FreePorts.block(4),
                         "ha.history_retention",
                         "3650d",
                         "disk.reserve",
@@ -52,24 +50,6 @@ final class OldData implements AutoCloseable {
                     Files.copy(files, target);
                 }
             }
-        }
-    }
-
-    /// Returns the first of four consecutive free ports, below the ephemeral range.
-    private static int freePorts() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(27_000, 31_000);
-            if (isFree(port) && isFree(port + 1) && isFree(port + 2) && isFree(port + 3)) {
-                return port;
-            }
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 

@@ -14,6 +14,7 @@ import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
+import dev.mainstay.support.Await;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A primary and its standby cluster, as whole nodes in this process.
 @Tag("sites")
 class SecondSiteTest {
+
+    private static final String UNREACHABLE = "the call failed";
 
     private static final String VALUES = "SELECT string_agg(v, ',' ORDER BY id) FROM t";
     private static final String HEALTH = "SELECT status FROM ha.health";
@@ -96,23 +99,21 @@ class SecondSiteTest {
         List.copyOf(running.keySet()).reversed().forEach(this::stop);
     }
 
-    private static String awaitStatus(InProcessNode node, String field, Predicate<String> isReached)
-            throws Exception {
-        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        var found = "";
-        while (System.nanoTime() - deadline < 0) {
-            try {
-                var status = node.sites("Status", Map.of());
-                found = status.toString();
-                if (isReached.test(status.getOrDefault(field, ""))) {
-                    return status.getOrDefault(field, "");
-                }
-            } catch (StatusRuntimeException e) {
-                found = e.toString();
-            }
-            Thread.sleep(50);
-        }
-        throw new AssertionError(node.config().name() + " has the wrong " + field + ": " + found);
+    private static String awaitStatus(
+            InProcessNode node, String field, Predicate<String> isReached) {
+        return Await.value(
+                        node.config().name() + " has the right " + field,
+                        () -> {
+                            try {
+                                return node.sites("Status", Map.of());
+                            } catch (StatusRuntimeException e) {
+                                return Map.of(UNREACHABLE, e.toString());
+                            }
+                        },
+                        status ->
+                                !status.containsKey(UNREACHABLE)
+                                        && isReached.test(status.getOrDefault(field, "")))
+                .getOrDefault(field, "");
     }
 
     private static void awaitRole(List<InProcessNode> nodes, String role) throws Exception {
@@ -290,9 +291,7 @@ class SecondSiteTest {
 
         start(a);
         assertRefusesWrites(a);
-        while (a.probe().fence() == 0) {
-            Thread.sleep(50);
-        }
+        Await.value("the node is fenced", () -> a.probe().fence(), fence -> fence != 0);
         stop(b);
         stop(a);
         start(a);

@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.script.Server.Connection;
+import dev.mainstay.support.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,9 +35,7 @@ class DeadlockVictimTest {
                 CompletableFuture.supplyAsync(
                         () -> session.ask(statement + "; rollback"), Thread.ofPlatform()::start);
         answers.add(answer);
-        while (!answer.isDone() && !session.isBlocked()) {
-            Thread.sleep(1);
-        }
+        Await.until("the statement waits or ends", () -> answer.isDone() || session.isBlocked());
     }
 
     /// Returns a letter for each finished transaction: `x` for a victim, `-` for a success.

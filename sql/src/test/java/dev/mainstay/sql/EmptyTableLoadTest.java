@@ -7,6 +7,7 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -91,10 +92,14 @@ class EmptyTableLoadTest {
         /// Runs a statement until it ends or waits for a lock.
         CompletableFuture<String> start(String sql) {
             var answer = CompletableFuture.supplyAsync(() -> ask(sql), Thread::startVirtualThread);
-            while (!answer.isDone()
-                    && nodes.getLast().sessions().blockers(session.processId()).isEmpty()) {
-                pause();
-            }
+            Await.until(
+                    "the statement waits or ends",
+                    () ->
+                            answer.isDone()
+                                    || !nodes.getLast()
+                                            .sessions()
+                                            .blockers(session.processId())
+                                            .isEmpty());
             return answer;
         }
 

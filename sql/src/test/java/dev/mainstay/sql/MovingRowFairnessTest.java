@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.script.Server.Connection;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.support.Await;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,11 +139,8 @@ class MovingRowFairnessTest {
         return answer;
     }
 
-    private static void awaitBlocked(Connection session, CompletableFuture<String> answer)
-            throws InterruptedException {
-        while (!answer.isDone() && !session.isBlocked()) {
-            Thread.sleep(1);
-        }
+    private static void awaitBlocked(Connection session, CompletableFuture<String> answer) {
+        Await.until("the statement waits or ends", () -> answer.isDone() || session.isBlocked());
     }
 
     @ParameterizedTest

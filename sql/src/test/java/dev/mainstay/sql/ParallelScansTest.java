@@ -6,6 +6,7 @@ import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.service.ScanHelpers;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.support.Await;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -290,9 +291,9 @@ class ParallelScansTest {
         assertThat(parallel.ask("explain " + endless)).contains(PARALLEL);
         run(parallel, "set statement_timeout = 100");
         assertThat(parallel.ask(endless)).startsWith("! 57014");
-        while (parallel.ask("reset statement_timeout").startsWith("!")) {
-            Thread.onSpinWait();
-        }
+        Await.until(
+                "the timeout is reset",
+                () -> !parallel.ask("reset statement_timeout").startsWith("!"));
         assertThat(compare("select count(*) from word")).doesNotContain("Workers Launched: 0");
     }
 

@@ -18,9 +18,8 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -55,12 +51,6 @@ public final class LocalGroup implements AutoCloseable {
     public static final long GROUP = 0x1234;
     static final String FIRST_ELECTION = "raft.server.rpc.first-election.timeout.";
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
-
-    /// A port that is assigned to a member which has not started looks free to other processes. So
-    /// the ports from 12,000 to 27,000 are divided into this many shares.
-    private static final int PORT_SHARES = 4;
-
-    private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
 
     /// The options of a group. The defaults suit a quick test.
     public static final class Options {
@@ -228,7 +218,7 @@ public final class LocalGroup implements AutoCloseable {
     private Node newNode() {
         int number = nodes.size() + 1;
         var id = new MemberId("n" + number, 0x100 + number);
-        int port = freePort();
+        int port = FreePorts.one();
         return new Node(
                 new Member(
                         id,
@@ -238,24 +228,6 @@ public final class LocalGroup implements AutoCloseable {
                         "127.0.0.1:" + (port + 30_000)),
                 root.resolve(id.name()),
                 port);
-    }
-
-    /// Returns a port below the ephemeral range, where an outgoing connection could take it while
-    /// its member is stopped. Each test process has its own share of ports. A member's other ports
-    /// lie above the returned one.
-    public static int freePort() {
-        while (true) {
-            int share = Integer.getInteger("test.fork", 0) % PORT_SHARES;
-            int port = 12_000 + PORT_SHARES * ThreadLocalRandom.current().nextInt(3_750) + share;
-            if (!GIVEN_PORTS.add(port)) {
-                continue;
-            }
-            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (IOException e) {
-                // The port is in use, so try another.
-            }
-        }
     }
 
     /// A further member with an empty directory, not started: it waits to be added.
@@ -427,7 +399,7 @@ public final class LocalGroup implements AutoCloseable {
 
         /// Makes the next start listen on another port, without telling the other members.
         public void move() {
-            port = freePort();
+            port = FreePorts.one();
             member =
                     new Member(
                             id(),

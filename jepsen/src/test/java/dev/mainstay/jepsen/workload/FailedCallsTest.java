@@ -14,6 +14,7 @@ import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.jepsen.history.Event;
 import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.support.FreePorts;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -21,7 +22,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -129,10 +129,7 @@ class FailedCallsTest {
 
     @Test
     void whereNobodyListens_nothingWasSent() throws Exception {
-        int port;
-        try (var socket = new ServerSocket(0)) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.one();
 
         var write = FailedCalls.ofWrite(thrown(port, FailedCallsTest::write));
 

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.cli.start.SettingsCommand;
 import dev.mainstay.server.config.NodeSettings;
+import dev.mainstay.support.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,10 +148,7 @@ class CliTest {
 
     @Test
     void aPortWhereNobodyListens_isNamed() throws IOException {
-        int port;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.one();
         assertThat(run("status", "--endpoints", "127.0.0.1:" + port)).isEqualTo(1);
         assertThat(err.toString()).contains("nothing listens on 127.0.0.1:" + port);
     }

@@ -7,9 +7,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.security.CertificateAuthority;
+import dev.mainstay.support.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,17 +23,11 @@ class DiscoveryTest {
     private static final String SECRET = "0123456789abcdef";
 
     private final Path folder;
-    private final List<Integer> ports;
+    private final List<Integer> ports = List.of(FreePorts.one(), FreePorts.one(), FreePorts.one());
     private final List<Discovery> opened = new ArrayList<>();
 
-    DiscoveryTest(@TempDir Path folder) throws IOException {
+    DiscoveryTest(@TempDir Path folder) {
         this.folder = folder;
-        var loopback = InetAddress.getLoopbackAddress();
-        try (var a = new ServerSocket(0, 1, loopback);
-                var b = new ServerSocket(0, 1, loopback);
-                var c = new ServerSocket(0, 1, loopback)) {
-            ports = List.of(a.getLocalPort(), b.getLocalPort(), c.getLocalPort());
-        }
     }
 
     @AfterEach

@@ -1,6 +1,5 @@
 package dev.mainstay.server.kv;
 
-import static dev.mainstay.server.kv.EtcdFixture.await;
 import static dev.mainstay.server.kv.EtcdFixture.bytes;
 import static dev.mainstay.server.kv.EtcdFixture.error;
 import static dev.mainstay.server.kv.Requests.range;
@@ -15,6 +14,7 @@ import dev.mainstay.client.proto.LeaderRequest;
 import dev.mainstay.client.proto.LeaderResponse;
 import dev.mainstay.client.proto.ProclaimRequest;
 import dev.mainstay.client.proto.ResignRequest;
+import dev.mainstay.support.Await;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -156,21 +156,21 @@ class ElectionServiceTest {
         observing.run(() -> ElectionGrpc.newStub(etcd.channel).observe(electionOf("chief"), heard));
 
         var first = get(campaign(1, "one")).getLeader();
-        await(() -> heard.values.size() == 1);
+        Await.until(() -> heard.values.size() == 1);
         proclaim(first, "news");
-        await(() -> heard.values.size() == 2);
+        Await.until(() -> heard.values.size() == 2);
         var second = campaign(2, "two");
         awaitCandidates(2);
         resign(first);
         get(second);
-        await(() -> heard.values.size() == 3);
+        Await.until(() -> heard.values.size() == 3);
         etcd.gateway.expire(2);
         get(campaign(1, "one again"));
-        await(() -> heard.values.size() == 4);
+        Await.until(() -> heard.values.size() == 4);
 
         assertThat(heard.values).containsExactly("one", "news", "two", "one again");
         observing.cancel(null);
-        await(() -> heard.end != null);
+        Await.until(() -> heard.end != null);
         assertThat(heard.end).isEqualTo(Status.Code.CANCELLED);
     }
 
@@ -181,7 +181,7 @@ class ElectionServiceTest {
 
         ElectionGrpc.newStub(etcd.channel).observe(electionOf("chief"), heard);
 
-        await(() -> heard.values.size() == 1);
+        Await.until(() -> heard.values.size() == 1);
         assertThat(heard.values).containsExactly("one");
     }
 
@@ -216,7 +216,7 @@ class ElectionServiceTest {
 
     private void awaitCandidates(int count) {
         var candidates = range("chief/", "chief0").setCountOnly(true).build();
-        await(() -> etcd.kv().range(candidates).getCount() == count);
+        Await.until(() -> etcd.kv().range(candidates).getCount() == count);
     }
 
     private static CampaignResponse get(ListenableFuture<CampaignResponse> answer)

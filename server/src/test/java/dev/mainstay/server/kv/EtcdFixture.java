@@ -41,7 +41,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /// The etcd API over a [FakeGateway], called through gRPC as clients call it.
 final class EtcdFixture implements AutoCloseable {
@@ -189,17 +188,6 @@ final class EtcdFixture implements AutoCloseable {
             return "no error";
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode().value() + " " + e.getStatus().getDescription();
-        }
-    }
-
-    /// Waits until `condition` holds.
-    static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("did not come true within 60 s");
-            }
-            Thread.onSpinWait();
         }
     }
 

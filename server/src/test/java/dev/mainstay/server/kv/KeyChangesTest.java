@@ -1,11 +1,11 @@
 package dev.mainstay.server.kv;
 
-import static dev.mainstay.server.kv.EtcdFixture.await;
 import static dev.mainstay.server.kv.EtcdFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.support.Await;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -47,13 +47,13 @@ class KeyChangesTest {
         etcd.put("b", "2");
         etcd.put("c", "3");
         etcd.put("b", "4");
-        await(() -> heard.revisions.size() == 2);
+        Await.until(() -> heard.revisions.size() == 2);
         changes.remove(range, heard);
         etcd.put("b", "5");
         var again = new Heard();
         changes.add(range, again);
         etcd.put("b", "6");
-        await(() -> again.revisions.size() == 1);
+        Await.until(() -> again.revisions.size() == 1);
 
         assertThat(heard.revisions).containsExactly(3L, 5L);
         assertThat(again.revisions).containsExactly(7L);

@@ -1,6 +1,5 @@
 package dev.mainstay.server.kv;
 
-import static dev.mainstay.server.kv.EtcdFixture.await;
 import static dev.mainstay.server.kv.EtcdFixture.error;
 import static dev.mainstay.server.kv.EtcdFixture.json;
 import static dev.mainstay.server.kv.Requests.put;
@@ -15,6 +14,7 @@ import dev.mainstay.client.proto.LeaseLeasesRequest;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
 import dev.mainstay.client.proto.LeaseTimeToLiveRequest;
 import dev.mainstay.client.proto.LeaseTimeToLiveResponse;
+import dev.mainstay.support.Await;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -126,9 +126,9 @@ class LeaseServiceTest {
         var stream = LeaseGrpc.newStub(etcd.channel).leaseKeepAlive(answers);
 
         stream.onNext(keepAlive(77));
-        await(() -> answers.received.size() == 1);
+        Await.until(() -> answers.received.size() == 1);
         stream.onNext(keepAlive(78));
-        await(() -> answers.received.size() == 2);
+        Await.until(() -> answers.received.size() == 2);
 
         assertThat(json(answers.received.get(0)))
                 .isEqualTo(
@@ -136,7 +136,7 @@ class LeaseServiceTest {
         assertThat(json(answers.received.get(1)))
                 .isEqualTo("{\"header\":{\"revision\":\"1\",\"raft_term\":\"2\"},\"ID\":\"78\"}");
         stream.onCompleted();
-        await(() -> answers.end != null);
+        Await.until(() -> answers.end != null);
         assertThat(answers.end).isEqualTo("completed");
     }
 
@@ -151,7 +151,7 @@ class LeaseServiceTest {
             stream.onNext(keepAlive(77));
         }
         stream.onCompleted();
-        await(() -> answers.end != null);
+        Await.until(() -> answers.end != null);
 
         assertThat(answers.received).hasSize(1_000);
     }
@@ -162,7 +162,7 @@ class LeaseServiceTest {
         var answers = new Answers();
 
         LeaseGrpc.newStub(etcd.channel).leaseKeepAlive(answers).onNext(keepAlive(77));
-        await(() -> answers.end != null);
+        Await.until(() -> answers.end != null);
 
         assertThat(answers.end).isEqualTo("UNAVAILABLE etcdserver: no leader");
     }

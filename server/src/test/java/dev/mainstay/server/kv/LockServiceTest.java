@@ -1,6 +1,5 @@
 package dev.mainstay.server.kv;
 
-import static dev.mainstay.server.kv.EtcdFixture.await;
 import static dev.mainstay.server.kv.EtcdFixture.bytes;
 import static dev.mainstay.server.kv.Requests.range;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.LockRequest;
 import dev.mainstay.client.proto.LockResponse;
 import dev.mainstay.client.proto.UnlockRequest;
+import dev.mainstay.support.Await;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.concurrent.ExecutionException;
@@ -147,7 +147,7 @@ class LockServiceTest {
 
     private void awaitContenders(int count) {
         var contenders = range("jobs/", "jobs0").setCountOnly(true).build();
-        await(() -> etcd.kv().range(contenders).getCount() == count);
+        Await.until(() -> etcd.kv().range(contenders).getCount() == count);
     }
 
     private static LockResponse get(ListenableFuture<LockResponse> answer)

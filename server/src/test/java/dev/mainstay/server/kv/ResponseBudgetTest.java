@@ -8,6 +8,7 @@ import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.RangeResponse;
 import dev.mainstay.client.proto.StoreGrpc;
 import dev.mainstay.client.proto.TransactionId;
+import dev.mainstay.support.Await;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -54,7 +55,7 @@ class ResponseBudgetTest {
             assertThat(others.ends).isEmpty();
 
             var waiting = KVGrpc.newFutureStub(etcd.channel).range(EVERYTHING);
-            EtcdFixture.await(() -> {
+            Await.until(() -> {
                 look.run();
                 return waiting.isDone();
             });

@@ -7,6 +7,7 @@ import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.pgwire.RawClient;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -95,9 +96,7 @@ class MonitoringTest {
                     FROM pg_stat_activity w JOIN pg_stat_activity b
                         ON b.pid = ANY (pg_blocking_pids(w.pid))
                     """;
-            while (rows(third, blocked).isEmpty()) {
-                Thread.onSpinWait();
-            }
+            Await.until("a session is blocked", () -> !rows(third, blocked).isEmpty());
             assertThat(rows(third, blocked)).containsExactly("second Lock first");
             assertThat(
                             rows(

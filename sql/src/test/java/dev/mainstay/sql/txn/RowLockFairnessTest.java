@@ -8,10 +8,10 @@ import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /// Every waiter for a row gets its turn.
@@ -41,9 +41,9 @@ class RowLockFairnessTest {
                 CompletableFuture.supplyAsync(
                         () -> table.acquire(owner, new LockRequest(ROW, mode.mode()), true, 0),
                         Thread::startVirtualThread);
-        while (table.awaited(owner) == null && !granted.isDone()) {
-            LockSupport.parkNanos(100_000);
-        }
+        Await.until(
+                "the request waits or ends",
+                () -> table.awaited(owner) != null || granted.isDone());
         return granted;
     }
 

@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Await;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,9 +116,9 @@ class SpilledLocksTest {
             Future<Boolean> waiting =
                     threads.submit(() ->
                             small.keyLocks().lock(row(1, 2), RowLockMode.SHARE, LockWait.BLOCK));
-            while (small.locks().awaited() == null && !waiting.isDone()) {
-                Thread.sleep(1);
-            }
+            Await.until(
+                    "the request waits or ends",
+                    () -> small.locks().awaited() != null || waiting.isDone());
             try {
                 for (int i = 0; i < 50; i++) {
                     large.keyLocks().lock(row(2, i), RowLockMode.UPDATE, LockWait.BLOCK);

@@ -12,9 +12,8 @@ import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.telemetry.Metrics;
+import dev.mainstay.support.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -270,10 +269,8 @@ class HttpPortTest {
         return new Member(id, "h:7400", "h:7401", "h:7402", "h:7403");
     }
 
-    private static NodeConfig config() throws IOException, BadConfig {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var values = Map.of("node.name", "n0", "listen.http_port", socket.getLocalPort());
-            return ConfigLoader.load(ConfigFactory.parseMap(values), Path.of("/nowhere"));
-        }
+    private static NodeConfig config() throws BadConfig {
+        var values = Map.of("node.name", "n0", "listen.http_port", FreePorts.one());
+        return ConfigLoader.load(ConfigFactory.parseMap(values), Path.of("/nowhere"));
     }
 }

@@ -2,8 +2,8 @@ package dev.mainstay.server.archive.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +24,7 @@ public final class S3Server implements AutoCloseable {
     private final Path credentials;
 
     public S3Server(Path folder) throws Exception {
-        port = LocalGroup.freePort();
+        port = FreePorts.one();
         credentials =
                 Files.write(
                         folder.resolve("credentials"),

@@ -8,6 +8,7 @@ import dev.mainstay.server.cli.start.DirectoryLock;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.support.Await;
+import dev.mainstay.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,8 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +54,7 @@ class LocalClusterTest {
     void prepare() {
         path = parent.resolve("cluster");
         cluster = new LocalCluster(new ClusterFolder(path), new FakeNode(), LAUNCH);
-        basePort = freeBasePort();
+        basePort = FreePorts.block(30);
     }
 
     @AfterEach
@@ -256,23 +255,5 @@ class LocalClusterTest {
             members.add(Files.readString(path.resolve("n" + k + "/data/bootstrap")));
         }
         return members;
-    }
-
-    /// Below the ports that the system gives to outgoing connections.
-    private static int freeBasePort() {
-        while (true) {
-            int base = 27_000 + ThreadLocalRandom.current().nextInt(400) * 10;
-            if (IntStream.range(base, base + 30).allMatch(LocalClusterTest::isFree)) {
-                return base;
-            }
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
     }
 }

@@ -19,6 +19,7 @@ import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.storage.ByteCursor;
+import dev.mainstay.support.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -209,10 +210,8 @@ class RemoteSessionsTest {
         }
     }
 
-    private void awaitBlocked(int pid) throws InterruptedException {
-        while (leader.locks().blockers(pid).isEmpty()) {
-            Thread.sleep(1);
-        }
+    private void awaitBlocked(int pid) {
+        Await.until("the session is blocked", () -> !leader.locks().blockers(pid).isEmpty());
     }
 
     /// In format 3 the leader assumes one second for the follower's session.
@@ -250,9 +249,7 @@ class RemoteSessionsTest {
             session.setDeadlockTimeout(TimeUnit.HOURS.toMillis(2));
             assertThat(victim.keyLocks().lockPipelined(key(3), RowLockMode.UPDATE, () -> {}))
                     .isTrue();
-            while (leader.locks().waits().count() < 2) {
-                Thread.sleep(1);
-            }
+            Await.until("both wait", () -> leader.locks().waits().count() >= 2);
 
             assertThatThrownBy(victim.keyLocks()::awaitPipelined).hasMessage("deadlock detected");
             follower.rollback(victim);
@@ -306,10 +303,12 @@ class RemoteSessionsTest {
             routed.ask("set ha.route = leader");
             routed.ask("begin isolation level " + isolation);
             var waiting = threads.submit(() -> routed.ask(large));
-            while (!waiting.isDone()
-                    && follower.lockOwners().list().stream().noneMatch(this::isQueued)) {
-                Thread.sleep(1);
-            }
+            Await.until(
+                    "the statement waits or ends",
+                    () ->
+                            waiting.isDone()
+                                    || follower.lockOwners().list().stream()
+                                            .anyMatch(this::isQueued));
             holder.ask("commit");
 
             assertThat(waiting.get()).startsWith(answer);
@@ -408,9 +407,9 @@ class RemoteSessionsTest {
             var waiting =
                     threads.submit(() ->
                             other.keyLocks().lock(key(1), RowLockMode.UPDATE, LockWait.BLOCK));
-            while (other.locks().awaited() == null && !waiting.isDone()) {
-                Thread.onSpinWait();
-            }
+            Await.until(
+                    "the request waits or ends",
+                    () -> other.locks().awaited() != null || waiting.isDone());
             assertThat(leader.lockOwners().blockers(2)).containsExactly(1);
             assertThat(waiting.get()).isTrue();
         }

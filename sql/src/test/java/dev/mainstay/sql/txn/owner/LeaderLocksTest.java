@@ -19,6 +19,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -113,9 +114,9 @@ class LeaderLocksTest {
         assertThat(holder.take(request, true, 0)).isTrue();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var waiting = threads.submit(() -> waiter.take(request, true, 0));
-            while (waiter.awaited() == null && !waiting.isDone()) {
-                Thread.sleep(1);
-            }
+            Await.until(
+                    "the request waits or ends",
+                    () -> waiter.awaited() != null || waiting.isDone());
             changeLeader();
             // A holder does this once it has reclaimed the lock from the next leader.
             holder.release();
