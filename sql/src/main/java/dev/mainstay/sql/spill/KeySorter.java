@@ -235,11 +235,13 @@ final class KeySorter implements AutoCloseable {
                 return null;
             }
             load(HEADER);
-            int size = size(block, block.position());
+            int keyEnd = HEADER + block.getInt(block.position());
+            int size = keyEnd + block.getInt(block.position() + 4);
             load(size);
-            key = key(block, block.position());
-            value = value(block, block.position());
-            block.position(block.position() + size);
+            int at = block.position();
+            key = Arrays.copyOfRange(block.array(), at + HEADER, at + keyEnd);
+            value = Arrays.copyOfRange(block.array(), at + keyEnd, at + size);
+            block.position(at + size);
             offset += size;
             return this;
         }
