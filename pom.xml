@@ -198,7 +198,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>${test.jvm.args} -Dtest.fork=${surefire.forkNumber}</argLine>
+          <argLine>${test.jvm.args}</argLine>
           <forkCount>${test.forks}</forkCount>
           <excludedGroups>${long.tests}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
