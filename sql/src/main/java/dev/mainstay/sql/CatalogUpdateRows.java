@@ -3,8 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.dispatch.CatalogUpdate;
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -26,8 +25,7 @@ final class CatalogUpdateRows implements Rows {
             Plan.Statement statement, Plan.Modify plan, Execution execution, DdlContext ddl) {
         var table = plan.table();
         if (!execution.env().session().identity().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table " + table.name());
+            throw SqlErrors.denied("permission denied for table " + table.name());
         }
         var changes = new CheckedList<CatalogUpdate.Change>();
         var query =

@@ -17,8 +17,8 @@ import dev.mainstay.sql.deparse.DeparseStyle;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.deparse.PartitionText;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
@@ -95,7 +95,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                     .bound(requireNonNull(partition.inheritance().bound()));
         }
         if (sql.isEmpty() || QUERY.matcher(sql).lookingAt()) {
-            throw notShown("input is a query, not an expression");
+            throw SqlErrors.invalidParameter("input is a query, not an expression");
         }
         var column = relation == null ? null : onlyColumnWithDefault(sql, relation);
         if (column != null) {
@@ -119,7 +119,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
             return switch (e.state()) {
                 case UNDEFINED_COLUMN -> domainCheck(sql, isPretty);
                 case UNDEFINED_TABLE ->
-                        throw notShown("expression contains variables of more than one relation");
+                        throw SqlErrors.invalidParameter(
+                                "expression contains variables of more than one relation");
                 default -> throw e;
             };
         }
@@ -147,11 +148,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
                 }
             }
         }
-        throw notShown("expression contains variables");
-    }
-
-    private static SqlException notShown(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+        throw SqlErrors.invalidParameter("expression contains variables");
     }
 
     @Override

@@ -10,8 +10,8 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
@@ -85,8 +85,7 @@ final class PastTableLookup implements PastTables {
             var value =
                     Evaluators.compile(point, execution).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
             if (value == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "argument of AS OF must not be null");
+                throw SqlErrors.nullNotAllowed("argument of AS OF must not be null");
             }
             return value instanceof String text
                     ? AsOfSetting.parse(text, env.formats())
@@ -105,8 +104,7 @@ final class PastTableLookup implements PastTables {
             var then = PastCatalog.of(state, current, tables.pastCatalogs());
             var table = lookUp(schema, name.relname(), then, searchPath(then));
             if (table == null) {
-                throw new SqlException(
-                                SqlState.UNDEFINED_TABLE,
+                throw SqlErrors.undefinedTable(
                                 "relation \"" + name.text() + "\" did not exist at that time")
                         .withHint("Use the name that the table had then.");
             }

@@ -27,6 +27,8 @@ import dev.mainstay.sql.ddl.dispatch.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.dispatch.DdlExecutor;
 import dev.mainstay.sql.ddl.table.ConcurrentDetach;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -330,14 +332,12 @@ public final class SqlEngine implements Engine {
             }
             var catalog = work.env().catalog();
             var given = analyzer.analyzeExpression(written, null, DdlExpressionKind.EXECUTE, 0, -1);
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "parameter $%d of type %s cannot be coerced to the expected type %s"
                                     .formatted(
                                             index + 1,
-                                            TypeNames.format(
-                                                    StatementPlanner.type(given.type(), catalog)),
-                                            TypeNames.format(StatementPlanner.type(type, catalog))))
+                                            TypeNames.format(catalog.requireType(given.type())),
+                                            TypeNames.format(catalog.requireType(type))))
                     .withHint("You will need to rewrite or cast the expression.")
                     .at(ExpressionLocations.start(written) + 1);
         }
@@ -359,8 +359,7 @@ public final class SqlEngine implements Engine {
                 return found;
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_TABLE, "relation \"" + name.text() + "\" does not exist");
+        throw ObjectErrors.noRelation(name.text());
     }
 
     @Override

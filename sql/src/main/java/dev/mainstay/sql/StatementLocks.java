@@ -67,9 +67,7 @@ record StatementLocks(List<Lock> locks) {
 
     private static boolean isShared(int oid, CatalogView catalog) {
         var relation = catalog.relation(oid);
-        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0
-                && relation != null
-                && relation.session() == 0;
+        return CatalogKeys.isUserDefined(oid) && relation != null && relation.session() == 0;
     }
 
     static int mode(TableUse.Purpose purpose) {

@@ -6,8 +6,8 @@ import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.Env;
@@ -23,7 +23,6 @@ import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.AsOfSetting;
 import dev.mainstay.sql.table.StoredTables;
-import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -157,11 +156,11 @@ final class StatementPlanner {
         var columns = Planner.columns(query);
         var described = new ArrayList<ResultColumn>(columns.size());
         for (var column : columns) {
-            var type = type(column.type(), catalog);
+            var type = catalog.requireType(column.type());
             int typmod = column.typmod();
             while (type.kind() == TypeKind.DOMAIN) {
                 typmod = type.baseTypmod();
-                type = type(type.base(), catalog);
+                type = catalog.requireType(type.base());
             }
             described.add(
                     new ResultColumn(
@@ -175,15 +174,6 @@ final class StatementPlanner {
                                     : query.collations.get(described.size())));
         }
         return List.copyOf(described);
-    }
-
-    static PgType type(int oid, CatalogView catalog) {
-        var type = catalog.type(oid);
-        if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
-        }
-        return type;
     }
 
     /// Returns the plan for a run with these arguments, whose partitions are locked.
@@ -213,8 +203,7 @@ final class StatementPlanner {
         while (true) {
             var planned = plan(again.source(), described.parameterTypes(), again.variables(), work);
             if (!ResultColumn.haveSameShape(described.columns(), planned.columns())) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+                throw SqlErrors.notSupported("cached plan must not change result type");
             }
             if (planned.locks().take(work.transaction(), true)) {
                 return planned;
@@ -230,8 +219,7 @@ final class StatementPlanner {
         var planned = atItsPoints(described, arguments, work);
         var env = work.env();
         if (!planned.suitsRole(env)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "row-level security policies changed after the statement was bound")
                     .withHint("Set the role and row_security before Bind.");
         }
@@ -281,9 +269,7 @@ final class StatementPlanner {
                         work,
                         new PastTableLookup(work, tables, arguments));
         if (!ResultColumn.haveSameShape(described.columns(), planned.columns())) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cached plan must not change result type")
+            throw SqlErrors.notSupported("cached plan must not change result type")
                     .withDetail("A table of FOR SYSTEM_TIME had other columns at that time.")
                     .withHint("Name and cast the columns, or write the time as a constant.");
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.server.backup;
 
+import dev.mainstay.support.MessageDigests;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,7 @@ public final class BackupFile {
 
     /// Writes the files of `image` as one backup.
     static void write(BackupHeader header, Path image, OutputStream out) throws IOException {
-        var checked = new DigestOutputStream(out, sha256());
+        var checked = new DigestOutputStream(out, MessageDigests.sha256());
         checked.write(header.encode());
         for (var part : header.parts()) {
             long copied = Files.copy(image.resolve(part.name()), checked);
@@ -74,7 +73,7 @@ public final class BackupFile {
     static BackupHeader read(Path file, InputStream source, @Nullable Path into)
             throws IOException {
         var raw = new BufferedInputStream(source, BUFFER_BYTES);
-        var in = new DigestInputStream(raw, sha256());
+        var in = new DigestInputStream(raw, MessageDigests.sha256());
         var header = header(file, in);
         for (var part : header.parts()) {
             copy(in, part.bytes(), into == null ? null : into.resolve(part.name()));
@@ -114,14 +113,6 @@ public final class BackupFile {
             try (var channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
-        }
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.backup;
 
 import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.support.MessageDigests;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -103,7 +104,7 @@ public final class BackupSource {
     }
 
     private static void requireChecksum(Path file, long bytes) throws IOException {
-        var digest = BackupFile.sha256();
+        var digest = MessageDigests.sha256();
         try (var in = new BufferedInputStream(Files.newInputStream(file))) {
             var buffer = new byte[1 << 18];
             for (long left = bytes; left > 0; ) {

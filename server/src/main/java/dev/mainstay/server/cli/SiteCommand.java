@@ -7,6 +7,7 @@ import dev.mainstay.server.cli.terminal.HelpCommand;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.follow.ArchiveSource;
+import dev.mainstay.support.LsnText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -212,6 +213,6 @@ final class SiteCommand {
     private static String position(Map<String, String> fields, String prefix) {
         long lsn = number(fields, prefix + "lsn");
         var time = Instant.ofEpochMilli(number(fields, prefix + "micros") / 1_000);
-        return "%s, LSN %X/%X".formatted(time, lsn >>> 32, lsn & 0xFFFF_FFFFL);
+        return "%s, LSN %s".formatted(time, LsnText.of(lsn));
     }
 }

@@ -9,8 +9,11 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.server.sql.commit.LostCommits;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.service.MemberRequest;
@@ -261,9 +264,7 @@ public final class NodeCluster implements Cluster {
         var old = member(name);
         if (name.equals(self())) {
             // This node would stop before it had announced the new member.
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "member \"" + name + "\" cannot replace itself")
+            throw SqlErrors.wrongState("member \"" + name + "\" cannot replace itself")
                     .withHint("Connect to another member.");
         }
         var next = address == null ? old.raftAddress() : address;
@@ -285,9 +286,7 @@ public final class NodeCluster implements Cluster {
                 throw new URISyntaxException(address, "a host and a port are wanted");
             }
         } catch (URISyntaxException e) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "invalid address of a member: \"" + address + "\"")
+            throw SqlErrors.invalidParameter("invalid address of a member: \"" + address + "\"")
                     .withHint("It is HOST:PORT, the port being that for Raft.");
         }
         boolean isKnown =
@@ -295,8 +294,7 @@ public final class NodeCluster implements Cluster {
                         .filter(known -> leaving == null || known.number() != leaving.id().number())
                         .anyMatch(known -> known.peerUrls().contains("http://" + address));
         if (isKnown) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, "a member has the address " + address + " already");
+            throw SqlErrors.duplicateObject("a member has the address " + address + " already");
         }
     }
 
@@ -403,14 +401,12 @@ public final class NodeCluster implements Cluster {
 
     private @Nullable MemberId transferTarget(@Nullable String target) {
         if (gateway.isStandbyCluster()) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "this is a standby cluster")
+            throw SqlErrors.wrongState("this is a standby cluster")
                     .withHint("The command \"mainstay site promote\" makes it a primary.");
         }
         var targetId = target == null ? null : member(target).id();
         if (targetId != null && gateway.membership().isReplica(targetId)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "member \"" + targetId.name() + "\" cannot lead: it has no vote")
                     .withHint("SELECT ha.promote_member('" + targetId.name() + "') gives it one.");
         }
@@ -434,10 +430,7 @@ public final class NodeCluster implements Cluster {
         return gateway.membership().members().stream()
                 .filter(known -> known.id().name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
-                                "member \"" + name + "\" does not exist"));
+                .orElseThrow(() -> ObjectErrors.noMember(name));
     }
 
     private static SqlException failed(LogOperationException e, String what) {
@@ -450,7 +443,6 @@ public final class NodeCluster implements Cluster {
 
     private static SqlException stopped() {
         Thread.currentThread().interrupt();
-        return new SqlException(
-                SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        return StatementErrors.terminated();
     }
 }

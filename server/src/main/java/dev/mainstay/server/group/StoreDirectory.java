@@ -1,12 +1,11 @@
 package dev.mainstay.server.group;
 
+import dev.mainstay.consensus.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class StoreDirectory {
     public static StoreDirectory create(Path parent, long diskId) throws IOException {
         var directory = new StoreDirectory(parent, diskId, 1);
         directory.writeNumber(1);
-        sync(parent);
+        DurableFiles.syncDirectory(parent);
         return directory;
     }
 
@@ -71,7 +70,7 @@ public final class StoreDirectory {
         deleteTree(target);
         try {
             Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
-            sync(parent);
+            DurableFiles.syncDirectory(parent);
             writeNumber(next);
         } catch (IOException e) {
             // The disk may be full: the next attempt needs its space.
@@ -86,7 +85,7 @@ public final class StoreDirectory {
     /// delete the old state.
     private void syncSwitch() {
         try {
-            sync(parent);
+            DurableFiles.syncDirectory(parent);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot make the adopted checkpoint durable", e);
         }
@@ -119,7 +118,7 @@ public final class StoreDirectory {
     private void writeNumber(long next) throws IOException {
         var temporary = parent.resolve(NUMBER_FILE + ".new");
         Files.writeString(temporary, next + "\n" + HexFormat.of().toHexDigits(diskId) + "\n");
-        sync(temporary);
+        DurableFiles.syncDirectory(temporary);
         Files.move(temporary, parent.resolve(NUMBER_FILE), StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -131,12 +130,6 @@ public final class StoreDirectory {
             throw new IOException("the file " + parent.resolve(NUMBER_FILE) + " is damaged");
         }
         return lines;
-    }
-
-    static void sync(Path path) throws IOException {
-        try (var channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     static void deleteTree(Path root) throws IOException {

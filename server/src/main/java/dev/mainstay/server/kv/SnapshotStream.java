@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.SnapshotResponse;
+import dev.mainstay.support.MessageDigests;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
@@ -80,7 +80,7 @@ final class SnapshotStream {
     private final class Blobs extends OutputStream {
 
         private final ResponseHeader header;
-        private final MessageDigest digest = sha256();
+        private final MessageDigest digest = MessageDigests.sha256();
         private byte[] blob = new byte[BLOB_BYTES];
         private int filled;
         private long remaining;
@@ -143,14 +143,6 @@ final class SnapshotStream {
             if (!UnaryReply.trySend(call, part)) {
                 throw new IOException("the call was ended");
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
         }
     }
 }

@@ -2,13 +2,12 @@ package dev.mainstay.server.movein;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.support.MessageDigests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -143,12 +142,8 @@ final class SchemaDump {
 
     /// Returns a digest that changes with any change of the schema.
     static String digest(List<SchemaStep> steps) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            steps.forEach(step -> digest.update(step.sql().getBytes(UTF_8)));
-            return HexFormat.of().formatHex(digest.digest(), 0, 12);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
+        var digest = MessageDigests.sha256();
+        steps.forEach(step -> digest.update(step.sql().getBytes(UTF_8)));
+        return HexFormat.of().formatHex(digest.digest(), 0, 12);
     }
 }

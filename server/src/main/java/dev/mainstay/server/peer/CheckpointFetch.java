@@ -1,5 +1,6 @@
 package dev.mainstay.server.peer;
 
+import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import io.grpc.StatusRuntimeException;
@@ -78,7 +79,7 @@ final class CheckpointFetch {
                 fetch(opened.getCheckpoint(), file);
             }
             Files.delete(mark);
-            syncNames(into);
+            DurableFiles.syncDirectory(into);
             close(opened.getCheckpoint());
             return new LogPosition(opened.getTerm(), new LogIndex(opened.getIndex()));
         } catch (StatusRuntimeException e) {
@@ -231,11 +232,5 @@ final class CheckpointFetch {
             buffer.clear();
         }
         return (int) crc.getValue();
-    }
-
-    private static void syncNames(Path directory) throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.peer;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.statemachine.Store;
@@ -60,7 +61,7 @@ public final class ServedCheckpoints {
         this.bytesPerSecond = bytesPerSecond;
         this.eventLoop = eventLoop;
         this.holds = holds;
-        DirectoryTree.delete(parent);
+        DurableFiles.deleteTree(parent);
         Files.createDirectories(parent);
     }
 
@@ -79,7 +80,7 @@ public final class ServedCheckpoints {
         try {
             checkpoint = new Served(write(name, directory), directory);
         } catch (IOException | RuntimeException e) {
-            DirectoryTree.delete(directory);
+            DurableFiles.deleteTree(directory);
             throw e;
         }
         synchronized (this) {
@@ -160,7 +161,7 @@ public final class ServedCheckpoints {
         // A member that has the whole checkpoint asks for the following entries next.
         holds.used(name);
         if (gone != null) {
-            DirectoryTree.delete(gone.directory);
+            DurableFiles.deleteTree(gone.directory);
         }
     }
 

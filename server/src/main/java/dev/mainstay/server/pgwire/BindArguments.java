@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.BoundArguments;
@@ -29,7 +30,7 @@ final class BindArguments implements BoundArguments {
         var formats = formats(in);
         int count = in.getShort() & 0xFFFF;
         if (formats.length > 1 && formats.length != count) {
-            throw MessageReader.violation(
+            throw SqlErrors.protocolViolation(
                     "bind message has "
                             + formats.length
                             + " parameter formats but "
@@ -73,10 +74,7 @@ final class BindArguments implements BoundArguments {
             return switch (format) {
                 case 0 -> type.codec().parse(encoding.decodeValue(take(index)), -1, texts);
                 case 1 -> type.codec().decode(take(index), -1);
-                default ->
-                        throw new SqlException(
-                                SqlState.INVALID_PARAMETER_VALUE,
-                                "unsupported format code: " + format);
+                default -> throw SqlErrors.invalidParameter("unsupported format code: " + format);
             };
         } catch (SqlException e) {
             throw e.withWhere(

@@ -9,6 +9,7 @@ import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.error.SqlErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,7 @@ final class ClientAuthentication {
         try {
             return exchange(user, secret);
         } catch (Malformed e) {
-            throw MessageReader.violation(String.valueOf(e.getMessage()));
+            throw SqlErrors.protocolViolation(String.valueOf(e.getMessage()));
         } catch (BindingFailure e) {
             throw LoginRules.refused(String.valueOf(e.getMessage()));
         }
@@ -103,7 +104,7 @@ final class ClientAuthentication {
         var chosen = in.getText(ClientEncoding.UTF8);
         boolean isBound = endPoint != null && chosen.equals(ScramExchange.BOUND);
         if (!isBound && !chosen.equals(ScramExchange.MECHANISM)) {
-            throw MessageReader.violation(
+            throw SqlErrors.protocolViolation(
                     "client selected an invalid SASL authentication mechanism");
         }
         var scram = new ScramExchange(user, secret, endPoint, isBound);
@@ -129,7 +130,7 @@ final class ClientAuthentication {
             throw new ProtocolViolation("the client hung up");
         }
         if (type != 'p') {
-            throw MessageReader.violation(
+            throw SqlErrors.protocolViolation(
                     "expected " + what + " response, got message type " + type);
         }
     }

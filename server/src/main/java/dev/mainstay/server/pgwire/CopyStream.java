@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
@@ -127,7 +128,7 @@ final class CopyStream {
                 default -> {
                     // Message boundaries can no longer be trusted.
                     isLost.set(true);
-                    throw MessageReader.violation(
+                    throw SqlErrors.protocolViolation(
                             String.format(
                                     "unexpected message type 0x%02X during COPY from stdin", type));
                 }

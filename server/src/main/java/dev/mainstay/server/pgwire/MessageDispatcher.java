@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Session;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class MessageDispatcher {
         }
 
         SqlException error() {
-            return MessageReader.violation("invalid frontend message type " + type);
+            return SqlErrors.protocolViolation("invalid frontend message type " + type);
         }
     }
 
@@ -120,7 +121,7 @@ final class MessageDispatcher {
                     case 'S' -> session.describeStatement(name);
                     case 'P' -> session.describePortal(name);
                     default ->
-                            throw MessageReader.violation(
+                            throw SqlErrors.protocolViolation(
                                     "invalid DESCRIBE message subtype " + kind);
                 };
         if (kind == 'S') {
@@ -152,7 +153,7 @@ final class MessageDispatcher {
         switch (kind) {
             case 'S' -> session.closeStatement(name);
             case 'P' -> session.closePortal(name);
-            default -> throw MessageReader.violation("invalid CLOSE message subtype " + kind);
+            default -> throw SqlErrors.protocolViolation("invalid CLOSE message subtype " + kind);
         }
         out.writeEmpty('3');
     }

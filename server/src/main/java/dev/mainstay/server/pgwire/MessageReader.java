@@ -1,7 +1,8 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.NodeHeap;
 import java.io.EOFException;
 import java.io.IOException;
@@ -318,7 +319,7 @@ final class MessageReader {
     /// Moves `limit` over more bytes of a large Bind message.
     private void receive(int bytes) {
         if (bytes > unread) {
-            throw violation("insufficient data left in message");
+            throw StatementErrors.messageTooShort();
         }
         next = at;
         unread -= bytes;
@@ -332,7 +333,7 @@ final class MessageReader {
     /// Receives a field of a large Bind message into an array of its own.
     private byte[] receiveField(int length) {
         if (length > unread) {
-            throw violation("insufficient data left in message");
+            throw StatementErrors.messageTooShort();
         }
         reserve(length, 1);
         var field = new byte[length];
@@ -350,10 +351,6 @@ final class MessageReader {
             throw new UncheckedIOException(e);
         }
         return field;
-    }
-
-    static SqlException violation(String message) {
-        return new SqlException(SqlState.PROTOCOL_VIOLATION, message);
     }
 
     int getByte() {
@@ -375,7 +372,7 @@ final class MessageReader {
 
     byte[] getBytes(int length) {
         if (length < 0) {
-            throw violation("insufficient data left in message");
+            throw StatementErrors.messageTooShort();
         }
         if (unread > 0 && at == limit) {
             return receiveField(length);
@@ -399,7 +396,7 @@ final class MessageReader {
         do {
             if (at + length == limit) {
                 if (unread == 0 || length == INITIAL) {
-                    throw violation("invalid string in message");
+                    throw SqlErrors.protocolViolation("invalid string in message");
                 }
                 receive(1);
             }
@@ -411,7 +408,7 @@ final class MessageReader {
     /// Checks that the message was read to its end, and lets its bytes be collected.
     void finish() {
         if (at != limit || unread > 0) {
-            throw violation("invalid message format");
+            throw SqlErrors.protocolViolation("invalid message format");
         }
         shrink();
     }

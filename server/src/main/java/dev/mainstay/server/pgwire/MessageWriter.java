@@ -1,8 +1,7 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.copy.ByteSlices;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class MessageWriter {
     void finish() throws IOException {
         long length = end - message - 1 + pieceBytes;
         if (length > MESSAGE_MAX) {
-            throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "out of memory")
+            throw SqlErrors.limitExceeded("out of memory")
                     .withDetail("A row of %d bytes is too long for a message.".formatted(length));
         }
         putInt(message + 1, (int) length);

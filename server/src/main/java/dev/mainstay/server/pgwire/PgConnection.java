@@ -5,8 +5,10 @@ import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionStartup;
@@ -465,7 +467,7 @@ final class PgConnection implements Runnable {
             var explained = session.fail(error);
             ErrorMessage.error(out, explained, client.encoding());
             if (client.isOutOfSync()) {
-                throw MessageReader.violation(
+                throw SqlErrors.protocolViolation(
                         "terminating connection because protocol synchronization was lost");
             }
             if (MessageDispatcher.needsReadyForQuery(type)) {
@@ -481,8 +483,7 @@ final class PgConnection implements Runnable {
             if (eviction != null) {
                 return eviction;
             }
-            return new SqlException(
-                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+            return StatementErrors.terminated();
         }
 
         private SqlException idleTimeout() {

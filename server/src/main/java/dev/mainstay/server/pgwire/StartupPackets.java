@@ -1,6 +1,7 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.decode.ReplicationParser;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
@@ -66,8 +67,7 @@ sealed interface StartupPackets {
             refuseOld(out, version);
         }
         if (version >>> 16 != VERSION >>> 16) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "unsupported frontend protocol "
                             + (version >>> 16)
                             + "."
@@ -118,8 +118,7 @@ sealed interface StartupPackets {
             case "false", "off", "no", "0" -> false;
             case "true", "on", "yes", "1" -> throw ReplicationParser.physicalReplication();
             default ->
-                    throw new SqlException(
-                                    SqlState.INVALID_PARAMETER_VALUE,
+                    throw SqlErrors.invalidParameter(
                                     "invalid value for parameter \"replication\": \""
                                             + value
                                             + "\"")
@@ -140,7 +139,7 @@ sealed interface StartupPackets {
             }
         } catch (SqlException e) {
             throw e.state() == SqlState.PROTOCOL_VIOLATION
-                    ? MessageReader.violation(
+                    ? SqlErrors.protocolViolation(
                             "invalid startup packet layout: expected terminator as last byte")
                     : e;
         }
@@ -164,14 +163,11 @@ sealed interface StartupPackets {
             } else if (word.startsWith("--") || word.startsWith("-c")) {
                 setting = word.substring(2);
             } else {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
-                        "invalid command-line argument for server process: " + word);
+                throw SqlErrors.syntax("invalid command-line argument for server process: " + word);
             }
             int equals = setting.indexOf('=');
             if (equals <= 0) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                         (word.startsWith("--") ? "--" : "-c ") + setting + " requires a value");
             }
             found.put(

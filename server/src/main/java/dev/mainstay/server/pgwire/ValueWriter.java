@@ -1,8 +1,7 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.copy.ByteSlices;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Formats;
@@ -61,8 +60,7 @@ final class ValueWriter {
         }
         int code = formats[formats.length == 1 ? 0 : column];
         if (code != 0 && code != 1) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE, "unsupported format code: " + code);
+            throw SqlErrors.invalidParameter("unsupported format code: " + code);
         }
         return code == 1;
     }

@@ -4,8 +4,8 @@ import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import dev.mainstay.sql.subscription.RemoteRelation;
-import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.LsnText;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -190,16 +190,13 @@ final class ApplyLoop {
         long skipLsn = session.skipLsn();
         if (finalLsn >= appliedLsn) {
             if (skipLsn == finalLsn) {
-                LOG.info(
-                        "{} skips the transaction at {}",
-                        subscription,
-                        SubscriptionStore.text(finalLsn));
+                LOG.info("{} skips the transaction at {}", subscription, LsnText.of(finalLsn));
             } else if (skipLsn != 0) {
                 LOG.warn(
                         "the skip-LSN {} of {} is cleared: the next transaction is at {}",
-                        SubscriptionStore.text(skipLsn),
+                        LsnText.of(skipLsn),
                         subscription,
-                        SubscriptionStore.text(finalLsn));
+                        LsnText.of(finalLsn));
             }
             try {
                 session.endTransaction();
@@ -310,7 +307,7 @@ final class ApplyLoop {
                                 type,
                                 table,
                                 Integer.toUnsignedString(xid),
-                                SubscriptionStore.text(finalLsn));
+                                LsnText.of(finalLsn));
         return new SqlException(error.state(), String.valueOf(error.getMessage()))
                 .withDetail(error.fields().detail())
                 .withHint(error.fields().hint())

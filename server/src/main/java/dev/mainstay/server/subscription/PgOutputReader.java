@@ -1,7 +1,7 @@
 package dev.mainstay.server.subscription;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.subscription.RemoteRelation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,6 @@ final class PgOutputReader {
     }
 
     static SqlException violation(String what) {
-        return new SqlException(
-                SqlState.PROTOCOL_VIOLATION, "invalid logical replication message: " + what);
+        return SqlErrors.protocolViolation("invalid logical replication message: " + what);
     }
 }

@@ -1,11 +1,12 @@
 package dev.mainstay.server.subscription;
 
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.subscription.ConnInfo;
-import dev.mainstay.sql.subscription.SubscriptionStore;
+import dev.mainstay.support.LsnText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -184,9 +185,7 @@ final class PublisherConnection implements AutoCloseable {
         if (position != 0 && confirmed > position) {
             throw unusableSlot(
                     "is at %s, but the subscription has the changes only up to %s"
-                            .formatted(
-                                    SubscriptionStore.text(confirmed),
-                                    SubscriptionStore.text(position)));
+                            .formatted(LsnText.of(confirmed), LsnText.of(position)));
         }
         long end = lsn(query(what, "IDENTIFY_SYSTEM").getFirst().get(2));
         if (end < position) {
@@ -201,13 +200,11 @@ final class PublisherConnection implements AutoCloseable {
         return new SqlException(
                 SqlState.CONNECTION_FAILURE,
                 "the publisher is at %s, but the subscription has applied changes up to %s"
-                        .formatted(SubscriptionStore.text(end), SubscriptionStore.text(position)));
+                        .formatted(LsnText.of(end), LsnText.of(position)));
     }
 
     private SqlException unusableSlot(String why) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "replication slot \"" + slot() + "\" " + why)
+        return SqlErrors.wrongState("replication slot \"" + slot() + "\" " + why)
                 .withHint(
                         "Changes may be missing. Drop the subscription, empty its tables, and"
                                 + " create it again.");
@@ -223,7 +220,7 @@ final class PublisherConnection implements AutoCloseable {
                 "START_REPLICATION SLOT %s LOGICAL %s (proto_version %s, publication_names '%s'%s)"
                         .formatted(
                                 identifier(slot()),
-                                SubscriptionStore.text(position),
+                                LsnText.of(position),
                                 options.isStreaming() ? "'2', streaming 'on'" : "'1'",
                                 names.replace("'", "''"),
                                 options.isBinary() ? ", binary 'true'" : "");

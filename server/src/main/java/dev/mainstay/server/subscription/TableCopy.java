@@ -1,8 +1,7 @@
 package dev.mainstay.server.subscription;
 
 import dev.mainstay.sql.copy.CopySource;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.session.subscription.SubscriptionSession;
 import java.nio.ByteBuffer;
@@ -73,14 +72,12 @@ final class TableCopy implements CopySource {
                                 publisher.publications());
         var rules = publisher.query(what, "SELECT DISTINCT attnames::text, rowfilter " + published);
         if (rules.isEmpty()) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                             "table " + shownName + " is in none of the subscription's publications")
                     .withHint("Publish it, or run ALTER SUBSCRIPTION ... REFRESH PUBLICATION.");
         }
         if (rules.stream().map(List::getFirst).distinct().count() > 1) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot use different column lists for table "
                             + shownName
                             + " in different publications");

@@ -8,8 +8,8 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.query.Query;
@@ -112,8 +112,7 @@ public final class AccessControl {
 
     /// Returns the error for a session whose role has been dropped.
     public static SqlException droppedRole(int role) {
-        return new SqlException(
-                SqlState.UNDEFINED_OBJECT, "invalid role OID: " + Integer.toUnsignedString(role));
+        return SqlErrors.undefinedObject("invalid role OID: " + Integer.toUnsignedString(role));
     }
 
     /// Checks that the role has at least one of these privileges on the relation.
@@ -190,7 +189,7 @@ public final class AccessControl {
 
     /// Returns whether this is a system relation that every role may read.
     public static boolean isPublic(Relation relation) {
-        return Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0
+        return CatalogKeys.isBuiltIn(relation.oid())
                 && relation.oid() != BuiltInObjects.ETCD_KEYS
                 && !SECRET.contains(relation.name());
     }
@@ -217,8 +216,7 @@ public final class AccessControl {
     }
 
     private static SqlException denied(String kind, String name) {
-        return new SqlException(
-                SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + kind + " " + name);
+        return SqlErrors.denied("permission denied for " + kind + " " + name);
     }
 
     private void check(Relation relation, TableUse access) {

@@ -4,8 +4,8 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.RowSecurity.Policy;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +60,7 @@ public final class TablePolicies {
     /// Returns the error for a restricted role that has set `row_security` off.
     public static SqlException affected(CatalogView catalog, int user, Relation table) {
         var error =
-                new SqlException(
-                        SqlState.INSUFFICIENT_PRIVILEGE,
+                SqlErrors.denied(
                         "query would be affected by row-level security policy for table \""
                                 + table.name()
                                 + "\"");
@@ -79,9 +78,7 @@ public final class TablePolicies {
         if (isActive(env.catalog(), user, table)) {
             throw isOff(env)
                     ? affected(env.catalog(), user, table)
-                    : new SqlException(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
-                                    "COPY FROM not supported with row-level security")
+                    : SqlErrors.notSupported("COPY FROM not supported with row-level security")
                             .withHint("Use INSERT statements instead.");
         }
     }
@@ -91,8 +88,7 @@ public final class TablePolicies {
         int user = env.session().identity().currentRole();
         if (isActive(env.catalog(), user, table)) {
             var role = env.catalog().role(user);
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "user \"%s\" cannot replicate into relation with row-level security enabled: \"%s\""
                             .formatted(role == null ? user : role.name(), table.name()));
         }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -107,16 +108,14 @@ final class AggregateAnalyzer {
     private static void checkDistinct(
             QueryScope scope, List<Expr> arguments, @Nullable Expr foreign) {
         if (foreign != null) {
-            throw new SqlException(
-                            SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                             "in an aggregate with DISTINCT, ORDER BY expressions must appear in"
                                     + " argument list")
                     .at(ExprLocations.of(foreign));
         }
         for (var argument : arguments) {
             if (SortOperators.of(scope.analysis, argument.type()).less() == 0) {
-                throw new SqlException(
-                                SqlState.UNDEFINED_FUNCTION,
+                throw SqlErrors.undefinedFunction(
                                 "could not identify an ordering operator for type "
                                         + scope.analysis.types.name(argument.type()))
                         .withDetail("Aggregates with DISTINCT must be able to sort their inputs.")

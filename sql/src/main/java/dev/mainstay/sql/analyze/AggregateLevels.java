@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -75,8 +76,7 @@ final class AggregateLevels {
                                     "aggregate function calls cannot contain window function calls")
                             .at(call.location());
             case Expr.FunctionCall call when depth == 0 && call.returnsSet() ->
-                    throw new SqlException(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                                     "aggregate function calls cannot contain set-returning function"
                                             + " calls")
                             .withHint(

@@ -5,8 +5,8 @@ import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.CanonicalExpressions;
@@ -235,8 +235,7 @@ public final class Analyzer {
                 analysis.coercions.toTarget(
                         value, column.type(), column.typmod(), CoercionMode.assignment(0));
         if (converted == null) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "column \"%s\" is of type %s but expression is of type %s"
                             .formatted(
                                     column.name(),
@@ -286,7 +285,7 @@ public final class Analyzer {
         try {
             return work.get();
         } catch (StackOverflowError e) {
-            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+            throw StatementErrors.tooDeep();
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.AArrayExpr;
 import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.Expression.Indirection.AIndices;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -89,8 +90,7 @@ final class ArrayAndFieldAnalyzer {
         int type = isNested ? common : types.arrayOf(common);
         int element = isNested ? types.element(common) : common;
         if (type == 0 || element == 0) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                             "could not find %s type for data type %s"
                                     .formatted(isNested ? "element" : "array", types.name(common)))
                     .at(location);
@@ -124,8 +124,7 @@ final class ArrayAndFieldAnalyzer {
             switch (step) {
                 case AIndices index -> indices.add(index);
                 case Indirection.Star _ ->
-                        throw new SqlException(
-                                        SqlState.FEATURE_NOT_SUPPORTED,
+                        throw SqlErrors.notSupported(
                                         "row expansion via \"*\" is not supported here")
                                 .at(location);
                 case Indirection.Field(var name) -> {
@@ -165,15 +164,13 @@ final class ArrayAndFieldAnalyzer {
                 throw SqlException.unsupported("subscripts of type " + types.name(type))
                         .at(ExprLocations.of(container));
             }
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "cannot subscript type %s because it does not support subscripting"
                                     .formatted(types.name(container.type())))
                     .at(ExprLocations.of(container));
         }
         if (indices.size() > 6) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                     "number of array dimensions (%d) exceeds the maximum allowed (6)"
                             .formatted(indices.size()));
         }
@@ -241,8 +238,7 @@ final class ArrayAndFieldAnalyzer {
         var coerced =
                 scope.analysis.coercions.toTarget(value, Oids.INT4, -1, CoercionMode.assignment(0));
         if (coerced == null) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH, "array subscript must have type integer")
+            throw SqlErrors.typeMismatch("array subscript must have type integer")
                     .at(ExprLocations.of(value));
         }
         return coerced;

@@ -2,8 +2,8 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.Expression.Indirection.AIndices;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +36,7 @@ final class AssignmentAnalyzer {
                         place.steps().getFirst() instanceof AIndices
                                 ? "an array element"
                                 : "a subfield";
-                throw new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
-                                "cannot set " + part + " to DEFAULT")
+                throw SqlErrors.notSupported("cannot set " + part + " to DEFAULT")
                         .at(place.location());
             }
             return new Expr.Default(column.type(), column.typmod(), location);
@@ -96,8 +94,7 @@ final class AssignmentAnalyzer {
     private static SqlException mismatch(
             QueryScope scope, String what, String name, int type, Expr value) {
         var types = scope.analysis.types;
-        return new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
+        return SqlErrors.typeMismatch(
                         "%s \"%s\" is of type %s but expression is of type %s"
                                 .formatted(what, name, types.name(type), types.name(value.type())))
                 .withHint("You will need to rewrite or cast the expression.");
@@ -119,9 +116,7 @@ final class AssignmentAnalyzer {
             return element(scope, container, slot, steps, value, location);
         }
         if (!(steps.getFirst() instanceof Indirection.Field(var name))) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "row expansion via \"*\" is not supported here")
+            throw SqlErrors.notSupported("row expansion via \"*\" is not supported here")
                     .at(location);
         }
         return field(scope, container, slot, name, steps, value, location);
@@ -141,8 +136,7 @@ final class AssignmentAnalyzer {
         if (coerced == null) {
             var types = scope.analysis.types;
             throw (isElement
-                            ? new SqlException(
-                                            SqlState.DATATYPE_MISMATCH,
+                            ? SqlErrors.typeMismatch(
                                             ("subscripted assignment to \"%s\" requires type %s but"
                                                             + " expression is of type %s")
                                                     .formatted(
@@ -209,8 +203,7 @@ final class AssignmentAnalyzer {
             int location) {
         var types = scope.analysis.types;
         if (!types.isComposite(slot.type())) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             ("cannot assign to field \"%s\" of column \"%s\" because its type %s is"
                                             + " not a composite type")
                                     .formatted(name, slot.name(), types.name(slot.type())))
@@ -236,8 +229,7 @@ final class AssignmentAnalyzer {
                 return backToDomain(scope, stored, slot, location);
             }
         }
-        throw new SqlException(
-                        SqlState.UNDEFINED_COLUMN,
+        throw SqlErrors.undefinedColumn(
                         ("cannot assign to field \"%s\" of column \"%s\" because there is no such"
                                         + " column in data type %s")
                                 .formatted(name, slot.name(), types.name(slot.type())))

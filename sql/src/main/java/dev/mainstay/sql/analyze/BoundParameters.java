@@ -1,7 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -51,9 +50,7 @@ public final class BoundParameters {
                 && !parameter.isExecution()
                 && parameter.number() > 0) {
             if (parameter.number() > values.length) {
-                throw new SqlException(
-                        SqlState.UNDEFINED_PARAMETER,
-                        "there is no parameter $" + parameter.number());
+                throw StatementErrors.noParameter(parameter.number());
             }
             isFound[0] = true;
             return new Expr.Const(

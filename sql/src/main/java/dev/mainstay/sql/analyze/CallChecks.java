@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -28,9 +29,7 @@ final class CallChecks {
 
     static void procedure(QueryScope scope, FunctionCallAnalyzer.Resolved call) {
         if (call.procedure().kind() != RoutineKind.PROCEDURE) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
-                            signature(scope, call) + " is not a procedure")
+            throw SqlErrors.wrongObjectType(signature(scope, call) + " is not a procedure")
                     .withHint("To call a function, use SELECT.")
                     .at(call.location());
         }
@@ -41,7 +40,7 @@ final class CallChecks {
     }
 
     private static SqlException wrong(String message, FuncCall call) {
-        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message).at(call.location() + 1);
+        return SqlErrors.wrongObjectType(message).at(call.location() + 1);
     }
 
     static void plain(FuncCall call) {
@@ -101,9 +100,7 @@ final class CallChecks {
 
     private static void window(FuncCall call, String name) {
         if (call.over() == null) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
-                            "window function " + name + " requires an OVER clause")
+            throw SqlErrors.wrongObjectType("window function " + name + " requires an OVER clause")
                     .at(call.location() + 1);
         }
         if (call.aggWithinGroup()) {
@@ -121,7 +118,7 @@ final class CallChecks {
     }
 
     private static SqlException unsupported(String message, FuncCall call) {
-        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message).at(call.location() + 1);
+        return SqlErrors.notSupported(message).at(call.location() + 1);
     }
 
     static SqlException ambiguous(
@@ -138,8 +135,7 @@ final class CallChecks {
             QueryScope scope, FuncCall call, List<Expr> arguments, List<String> names) {
         boolean isMisplaced = call.aggOrder().size() > 1 && !call.aggWithinGroup();
         var kind = call.equals(scope.analysis.procedureCall) ? "procedure" : "function";
-        return new SqlException(
-                        SqlState.UNDEFINED_FUNCTION,
+        return SqlErrors.undefinedFunction(
                         kind + " " + signature(scope, call, arguments, names) + " does not exist")
                 .withHint(
                         isMisplaced

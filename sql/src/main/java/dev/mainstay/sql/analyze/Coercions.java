@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -37,7 +38,7 @@ final class Coercions {
             if (source == target || target == Oids.ANY) {
                 continue;
             }
-            if (TypeCatalog.isPolymorphic(target)) {
+            if (Oids.isPolymorphic(target)) {
                 isGeneric = true;
                 continue;
             }
@@ -311,8 +312,7 @@ final class Coercions {
         if (expression.type() != target) {
             result = toTarget(expression, target, -1, CoercionMode.assignment(0));
             if (result == null) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 "argument of %s must be type %s, not type %s"
                                         .formatted(
                                                 construct,
@@ -322,9 +322,7 @@ final class Coercions {
             }
         }
         if (SetReturningCalls.isIn(result)) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "argument of " + construct + " must not return a set")
+            throw SqlErrors.typeMismatch("argument of " + construct + " must not return a set")
                     .at(ExprLocations.of(expression));
         }
         return result;

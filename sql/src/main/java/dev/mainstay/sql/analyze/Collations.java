@@ -3,8 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
@@ -22,10 +22,7 @@ public final class Collations {
     static int find(AnalysisState analysis, Expression.CollateClause collate, int type) {
         int location = collate.location() + 1;
         if (type != Oids.UNKNOWN && !analysis.types.isCollatable(type)) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "collations are not supported by type " + analysis.types.name(type))
-                    .at(location);
+            throw ObjectErrors.notCollatable(analysis.types.name(type)).at(location);
         }
         analysis.reportSchema(QualifiedName.of(collate.collname(), analysis.catalog).schema());
         return find(collate.collname(), analysis.catalog, analysis.searchPath, location);
@@ -39,8 +36,7 @@ public final class Collations {
                 schema == null ? path : List.of(QualifiedName.namespace(schema, catalog, location));
         var found = CollationCatalog.of(catalog).find(searched, qualified.name());
         if (found == null) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                             "collation \"%s\" for encoding \"UTF8\" does not exist"
                                     .formatted(String.join(".", name)))
                     .at(location);

@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
@@ -265,8 +266,7 @@ final class ColumnDefaults {
                 return other.oid();
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT,
+        throw SqlErrors.undefinedObject(
                 "no owned sequence found for column \"" + column.name() + "\"");
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -98,16 +99,14 @@ final class ColumnLookup {
 
     private static void checkSystemColumn(QueryScope scope, String name, int location) {
         if (scope.kind == ExpressionKind.CHECK && !name.equals("tableoid")) {
-            throw new SqlException(
-                            SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                             "system column \""
                                     + name
                                     + "\" reference in check constraint is invalid")
                     .at(location);
         }
         if (scope.kind == ExpressionKind.GENERATED && !name.equals("tableoid")) {
-            throw new SqlException(
-                            SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                             "cannot use system column \""
                                     + name
                                     + "\" in column generation expression")
@@ -167,8 +166,7 @@ final class ColumnLookup {
 
     private static void checkLateral(NamespaceItem item, int location) {
         if (item.isLateralOnly() && !item.isLateralAllowed()) {
-            throw new SqlException(
-                            SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                             "invalid reference to FROM-clause entry for table \""
                                     + item.alias()
                                     + "\"")

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
@@ -28,9 +28,7 @@ final class ColumnReferences {
     static Expr column(QueryScope scope, ColumnRef reference) {
         int location = reference.location() + 1;
         if (scope.kind == ExpressionKind.DEFAULT) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cannot use column reference in DEFAULT expression")
+            throw SqlErrors.notSupported("cannot use column reference in DEFAULT expression")
                     .at(location);
         }
         var names = reference.fields();
@@ -66,8 +64,7 @@ final class ColumnReferences {
     /// Analyzes `table.*` as a single row value.
     private static Expr wholeRow(QueryScope scope, List<String> names, int location) {
         if (names.isEmpty()) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at or near \"*\"")
-                    .at(location);
+            throw SqlErrors.syntax("syntax error at or near \"*\"").at(location);
         }
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
         var found = ColumnLookup.table(scope, schema, names.getLast(), location);
@@ -79,16 +76,14 @@ final class ColumnReferences {
 
     static void checkDatabase(QueryScope scope, List<String> names, int location) {
         if (names.size() > MAX_NAMES) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                             "improper qualified name (too many dotted names): "
                                     + String.join(".", names))
                     .at(location);
         }
         if (names.size() == MAX_NAMES
                 && !names.getFirst().equals(scope.analysis.catalog.currentDatabase().name())) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "cross-database references are not implemented: "
                                     + String.join(".", names))
                     .at(location);
@@ -172,27 +167,23 @@ final class ColumnReferences {
             for (int i = 0; i < variable.levelsUp() && owner.parent != null; i++) {
                 owner = owner.parent;
             }
-            return new SqlException(
-                            SqlState.UNDEFINED_COLUMN,
+            return SqlErrors.undefinedColumn(
                             "column %s.%s does not exist"
                                     .formatted(owner.entry(variable.entry()).alias(), name))
                     .at(location);
         }
         if (row.type() == Oids.RECORD) {
-            return new SqlException(
-                            SqlState.UNDEFINED_COLUMN,
+            return SqlErrors.undefinedColumn(
                             "could not identify column \"" + name + "\" in record data type")
                     .at(location);
         }
         if (types.isComposite(row.type())) {
-            return new SqlException(
-                            SqlState.UNDEFINED_COLUMN,
+            return SqlErrors.undefinedColumn(
                             "column \"%s\" not found in data type %s"
                                     .formatted(name, types.name(row.type())))
                     .at(location);
         }
-        return new SqlException(
-                        SqlState.WRONG_OBJECT_TYPE,
+        return SqlErrors.wrongObjectType(
                         "column notation .%s applied to type %s, which is not a composite type"
                                 .formatted(name, types.name(row.type())))
                 .at(location);

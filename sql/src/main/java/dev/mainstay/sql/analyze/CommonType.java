@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -30,8 +31,7 @@ final class CommonType {
         for (int i = 1; i < expressions.size(); i++) {
             int next = types.base(expressions.get(i).type());
             if (!areOfOneCategory(found, next)) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 "%s types %s and %s cannot be matched"
                                         .formatted(construct, types.name(found), types.name(next)))
                         .at(ExprLocations.of(expressions.get(i)));

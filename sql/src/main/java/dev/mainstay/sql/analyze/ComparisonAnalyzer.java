@@ -5,8 +5,8 @@ import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.Expression.AExpr;
 import dev.mainstay.sql.ast.Expression.AExprKind;
 import dev.mainstay.sql.ast.Expression.BoolExprType;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.BoolKind;
 import dev.mainstay.sql.query.ExprTree;
@@ -114,9 +114,7 @@ final class ComparisonAnalyzer {
     }
 
     private static SqlException mustYieldBoolean(String construct, int location) {
-        return new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
-                        construct + " requires = operator to yield boolean")
+        return SqlErrors.typeMismatch(construct + " requires = operator to yield boolean")
                 .at(location);
     }
 

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -78,9 +77,7 @@ final class ConditionalAnalyzer {
     private static void checkSets(Expr expression, String construct) {
         int location = SetReturningCalls.firstLocation(expression);
         if (location >= 0) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "set-returning functions are not allowed in " + construct)
+            throw SqlErrors.notSupported("set-returning functions are not allowed in " + construct)
                     .withHint(
                             "You might be able to move the set-returning function into a LATERAL"
                                     + " FROM item.")

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.PreparableStmt.WithClause;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Query;
@@ -64,8 +65,7 @@ final class CteAnalyzer {
         inner.recursionBarrier = scope.recursion == null ? null : "a subquery";
         var query = StatementAnalyzer.analyze(inner, written.ctequery());
         if (query.command != Query.Command.SELECT && scope.parent != null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "WITH clause containing a data-modifying statement must be at the top"
                                     + " level")
                     .at(location);
@@ -116,9 +116,7 @@ final class CteAnalyzer {
     }
 
     private static SqlException inRecursion(String clause, int location) {
-        return new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        clause + " in a recursive query is not implemented")
+        return SqlErrors.notSupported(clause + " in a recursive query is not implemented")
                 .at(location);
     }
 
@@ -129,8 +127,7 @@ final class CteAnalyzer {
             var expression = query.targets.get(i).expression();
             if (expression.type() != item.types.get(i)
                     || expression.typmod() != item.typmods.get(i)) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 "recursive query \"%s\" column %d has type %s in non-recursive term but type %s overall"
                                         .formatted(
                                                 item.name(),
@@ -170,8 +167,7 @@ final class CteAnalyzer {
         } else if (item.query != null
                 && item.query.command != Query.Command.SELECT
                 && item.query.returning.isEmpty()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "WITH query \"" + item.name() + "\" does not have a RETURNING clause")
                     .at(location);
         }
@@ -185,8 +181,7 @@ final class CteAnalyzer {
         QueryScope top = scope;
         while (top.recursion != item && top.parent != null) {
             if (top.recursion != null && owner.ctes.containsValue(top.recursion)) {
-                throw new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                                 "mutual recursion between WITH items is not implemented")
                         .at(item.written.location() + 1);
             }

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.PreparableStmt.CommonTableExpr;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -51,8 +50,7 @@ final class CteItem {
         }
         var aliases = written.aliascolnames();
         if (aliases.size() > names.size()) {
-            throw new SqlException(
-                            SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                             "WITH query \"%s\" has %d columns available but %d columns specified"
                                     .formatted(name(), names.size(), aliases.size()))
                     .at(written.location() + 1);

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
@@ -23,9 +22,7 @@ final class CurrentOfAnalyzer {
     static Expr analyze(
             QueryScope scope, TargetTables.WriteTarget table, Expression.CurrentOfExpr written) {
         if (table.view() != null || table.relation().kind() == RelationKind.VIEW) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "WHERE CURRENT OF on a view is not implemented");
+            throw SqlErrors.notSupported("WHERE CURRENT OF on a view is not implemented");
         }
         var oid =
                 new Expr.Const(

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.Expression.AExpr;
 import dev.mainstay.sql.ast.Expression.SqlValueFunction;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -80,8 +81,7 @@ final class ExpressionAnalyzer {
                     Expression.GroupingSet _ ->
                     throw syntaxError("syntax error", location);
             case Expression.MultiAssignRef _ ->
-                    throw new SqlException(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                                     "source for a multiple-column UPDATE item must be a sub-SELECT"
                                             + " or ROW() expression")
                             .at(location);
@@ -91,7 +91,7 @@ final class ExpressionAnalyzer {
     }
 
     private static SqlException syntaxError(String message, int location) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message).at(location);
+        return SqlErrors.syntax(message).at(location);
     }
 
     static List<Expr> analyze(QueryScope scope, List<Expression> expressions) {

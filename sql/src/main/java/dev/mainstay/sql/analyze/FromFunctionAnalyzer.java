@@ -5,8 +5,7 @@ import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableRef.Alias;
 import dev.mainstay.sql.ast.TableRef.RangeFunction;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -47,7 +46,7 @@ final class FromFunctionAnalyzer {
         scope.isLateral = true;
         for (var item : items) {
             if (!function.coldeflist().isEmpty() && !item.columns().isEmpty()) {
-                throw syntaxError(
+                throw SqlErrors.syntax(
                                 "multiple column definition lists are not allowed for the same"
                                         + " function")
                         .at(function.coldeflist().getFirst().location() + 1);
@@ -93,13 +92,13 @@ final class FromFunctionAnalyzer {
         int location = function.coldeflist().getFirst().location() + 1;
         if (count != 1) {
             throw (function.isRowsfrom()
-                            ? syntaxError(
+                            ? SqlErrors.syntax(
                                             "ROWS FROM() with multiple functions cannot have a"
                                                     + " column definition list")
                                     .withHint(
                                             "Put a separate column definition list for each"
                                                     + " function inside ROWS FROM().")
-                            : syntaxError(
+                            : SqlErrors.syntax(
                                             "UNNEST() with multiple arguments cannot have a column"
                                                     + " definition list")
                                     .withHint(
@@ -109,14 +108,10 @@ final class FromFunctionAnalyzer {
                     .at(location);
         }
         if (function.ordinality()) {
-            throw syntaxError("WITH ORDINALITY cannot be used with a column definition list")
+            throw SqlErrors.syntax("WITH ORDINALITY cannot be used with a column definition list")
                     .withHint("Put the column definition list inside ROWS FROM().")
                     .at(location);
         }
-    }
-
-    private static SqlException syntaxError(String message) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message);
     }
 
     private void add(Expression written, List<ColumnDef> columns) {
@@ -126,8 +121,7 @@ final class FromFunctionAnalyzer {
                 argument -> {
                     int location = SetReturningCalls.firstLocation(argument);
                     if (location >= 0) {
-                        throw new SqlException(
-                                        SqlState.FEATURE_NOT_SUPPORTED,
+                        throw SqlErrors.notSupported(
                                         "set-returning functions must appear at top level of FROM")
                                 .at(location);
                     }
@@ -149,7 +143,7 @@ final class FromFunctionAnalyzer {
                 add(field.name(), field.type(), field.typmod());
             }
         } else if (call.type() == Oids.RECORD) {
-            throw syntaxError(
+            throw SqlErrors.syntax(
                             "a column definition list is required for functions returning"
                                     + " \"record\"")
                     .at(ExprLocations.of(call));
@@ -165,8 +159,7 @@ final class FromFunctionAnalyzer {
         if (type.kind() == TypeKind.PSEUDO
                 && type.oid() != Oids.VOID
                 && type.oid() != Oids.CSTRING) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "function \"%s\" in FROM has unsupported return type %s"
                                     .formatted(
                                             ResultColumnNames.of(written, call),
@@ -187,7 +180,7 @@ final class FromFunctionAnalyzer {
                                         + " named composite type"
                                 : "a column definition list is only allowed for functions returning"
                                         + " \"record\"";
-        throw syntaxError(message).at(ExprLocations.of(call));
+        throw SqlErrors.syntax(message).at(ExprLocations.of(call));
     }
 
     private void add(ColumnDef column) {
@@ -196,8 +189,7 @@ final class FromFunctionAnalyzer {
             throw new AssertionError(column);
         }
         if (written.setof()) {
-            throw new SqlException(
-                            SqlState.INVALID_TABLE_DEFINITION,
+            throw SqlErrors.invalidTable(
                             "column \"%s\" cannot be declared SETOF".formatted(column.colname()))
                     .at(column.location() + 1);
         }

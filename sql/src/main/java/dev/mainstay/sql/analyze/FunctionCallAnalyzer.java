@@ -3,6 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.analyze.FunctionLookup.Found;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Procedure;
@@ -87,9 +89,7 @@ final class FunctionCallAnalyzer {
         for (var argument : call.args()) {
             if (argument instanceof Expression.NamedArgExpr(var name, var value, int place)) {
                 if (names.contains(name)) {
-                    throw new SqlException(
-                                    SqlState.SYNTAX_ERROR,
-                                    "argument name \"" + name + "\" used more than once")
+                    throw SqlErrors.syntax("argument name \"" + name + "\" used more than once")
                             .at(place + 1);
                 }
                 names.add(name);
@@ -103,9 +103,7 @@ final class FunctionCallAnalyzer {
                     continue;
                 }
                 if (!names.isEmpty()) {
-                    throw new SqlException(
-                                    SqlState.SYNTAX_ERROR,
-                                    "positional argument cannot follow named argument")
+                    throw SqlErrors.syntax("positional argument cannot follow named argument")
                             .at(ExprLocations.of(value));
                 }
                 arguments.add(value);
@@ -250,10 +248,7 @@ final class FunctionCallAnalyzer {
         var elements = List.copyOf(arguments.subList(fixed, arguments.size()));
         int type = scope.analysis.types.arrayOf(elementType);
         if (type == 0) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
-                            "could not find array type for data type "
-                                    + scope.analysis.types.name(elementType))
+            throw ObjectErrors.noArrayType(scope.analysis.types.name(elementType))
                     .at(ExprLocations.of(elements));
         }
         gathered.add(
@@ -263,7 +258,7 @@ final class FunctionCallAnalyzer {
 
     private static void checkArray(QueryScope scope, Expr argument) {
         if (scope.analysis.types.baseElement(argument.type()) == 0) {
-            throw new SqlException(SqlState.DATATYPE_MISMATCH, "VARIADIC argument must be an array")
+            throw SqlErrors.typeMismatch("VARIADIC argument must be an array")
                     .at(ExprLocations.of(argument));
         }
     }
@@ -278,8 +273,7 @@ final class FunctionCallAnalyzer {
         }
         if (procedure.kind() == RoutineKind.AGGREGATE || procedure.kind() == RoutineKind.WINDOW) {
             if (hasNames) {
-                throw new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                                 (procedure.kind() == RoutineKind.AGGREGATE
                                                 ? "aggregates"
                                                 : "window functions")

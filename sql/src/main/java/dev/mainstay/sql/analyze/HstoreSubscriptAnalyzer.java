@@ -1,8 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression.Indirection.AIndices;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -16,15 +15,13 @@ final class HstoreSubscriptAnalyzer {
     static Expr of(QueryScope scope, Expr container, List<AIndices> indices, @Nullable Expr value) {
         var written = indices.getFirst().uidx();
         if (indices.size() > 1 || indices.getFirst().isSlice() || written == null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "hstore allows only one subscript");
+            throw SqlErrors.notSupported("hstore allows only one subscript");
         }
         var given = ExpressionAnalyzer.analyze(scope, written);
         var key =
                 scope.analysis.coercions.toTarget(given, Oids.TEXT, -1, CoercionMode.assignment(0));
         if (key == null) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH, "hstore subscript must have type text")
+            throw SqlErrors.typeMismatch("hstore subscript must have type text")
                     .at(ExprLocations.of(given));
         }
         return new Expr.Subscript(

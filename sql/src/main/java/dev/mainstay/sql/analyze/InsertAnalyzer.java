@@ -8,8 +8,9 @@ import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -88,10 +89,7 @@ final class InsertAnalyzer {
                             Query.Command.INSERT, table, name, written.location() + 1);
             boolean isPart = !written.indirection().isEmpty();
             if (whole.contains(attribute) || (!isPart && parts.contains(attribute))) {
-                throw new SqlException(
-                                SqlState.DUPLICATE_COLUMN,
-                                "column \"" + name + "\" specified more than once")
-                        .at(written.location() + 1);
+                throw ObjectErrors.repeatedColumn(name).at(written.location() + 1);
             }
             (isPart ? parts : whole).add(attribute);
             found.add(
@@ -240,16 +238,12 @@ final class InsertAnalyzer {
     /// Coerces each value of a row to its target column.
     private List<Expr> assigned(List<Expr> row) {
         if (row.size() > places.size()) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "INSERT has more expressions than target columns")
+            throw SqlErrors.syntax("INSERT has more expressions than target columns")
                     .at(ExprLocations.of(row.get(places.size())));
         }
         if (row.size() < places.size() && !columns.isEmpty()) {
             var error =
-                    new SqlException(
-                                    SqlState.SYNTAX_ERROR,
-                                    "INSERT has more target columns than expressions")
+                    SqlErrors.syntax("INSERT has more target columns than expressions")
                             .at(columns.get(row.size()).location() + 1);
             boolean isRow =
                     row.size() == 1

@@ -4,6 +4,7 @@ import dev.mainstay.sql.analyze.NamespaceItem.Column;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableRef.JoinExpr;
 import dev.mainstay.sql.ast.TableRef.JoinType;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -160,8 +161,7 @@ final class JoinAnalyzer {
     private static int find(NamespaceItem item, String name, String side) {
         int found = item.names().indexOf(name);
         if (found < 0) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
+            throw SqlErrors.undefinedColumn(
                     "column \"%s\" specified in USING clause does not exist in %s table"
                             .formatted(name, side));
         }

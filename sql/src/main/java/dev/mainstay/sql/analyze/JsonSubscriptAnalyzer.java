@@ -2,8 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.ast.Expression.Indirection.AIndices;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -26,9 +25,7 @@ final class JsonSubscriptAnalyzer {
             var written = index.uidx() == null ? index.lidx() : index.uidx();
             if (isSlice || written == null) {
                 var bound = written == null ? null : ExpressionAnalyzer.analyze(scope, written);
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
-                                "jsonb subscript does not support slices")
+                throw SqlErrors.typeMismatch("jsonb subscript does not support slices")
                         .at(ExprLocations.of(bound));
             }
             keys.add(key(scope, ExpressionAnalyzer.analyze(scope, written)));
@@ -51,8 +48,7 @@ final class JsonSubscriptAnalyzer {
             boolean isInteger = coercions.canCoerce(key.type(), Oids.INT4, Context.IMPLICIT);
             boolean isText = coercions.canCoerce(key.type(), Oids.TEXT, Context.IMPLICIT);
             if (isInteger == isText) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 "subscript type "
                                         + scope.analysis.types.name(key.type())
                                         + " is not supported")

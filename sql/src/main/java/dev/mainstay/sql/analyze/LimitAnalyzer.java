@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -38,8 +39,7 @@ final class LimitAnalyzer {
                 expression,
                 e -> {
                     if (e instanceof Expr.Var variable && variable.levelsUp() == 0) {
-                        throw new SqlException(
-                                        SqlState.INVALID_COLUMN_REFERENCE,
+                        throw SqlErrors.invalidColumnReference(
                                         "argument of " + construct + " must not contain variables")
                                 .at(variable.location());
                     }

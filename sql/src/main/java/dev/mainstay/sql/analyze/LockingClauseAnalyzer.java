@@ -2,8 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.PreparableStmt.LockingClause;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.RowMark;
 import dev.mainstay.sql.query.RangeEntry;
@@ -52,12 +51,8 @@ final class LockingClauseAnalyzer {
             with = "set-returning functions in the target list";
         }
         if (with != null) {
-            throw unsupported(name(clause) + " is not allowed with " + with);
+            throw SqlErrors.notSupported(name(clause) + " is not allowed with " + with);
         }
-    }
-
-    private static SqlException unsupported(String message) {
-        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message);
     }
 
     private static void all(Query query, LockingClause clause, boolean isPushedDown) {
@@ -79,9 +74,7 @@ final class LockingClauseAnalyzer {
         var query = scope.query;
         int location = name.location() + 1;
         if (name.schemaname() != null) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            name(clause) + " must specify unqualified relation names")
+            throw SqlErrors.syntax(name(clause) + " must specify unqualified relation names")
                     .at(location);
         }
         for (int i = 1; i <= query.range.size(); i++) {
@@ -98,7 +91,8 @@ final class LockingClauseAnalyzer {
                         case RangeEntry.CteReference _ -> "a WITH query";
                     };
             if (what != null) {
-                throw unsupported(name(clause) + " cannot be applied to " + what).at(location);
+                throw SqlErrors.notSupported(name(clause) + " cannot be applied to " + what)
+                        .at(location);
             }
             mark(query, clause, i, false);
             if (entry instanceof RangeEntry.Subquery subquery) {
@@ -107,8 +101,7 @@ final class LockingClauseAnalyzer {
             }
             return;
         }
-        throw new SqlException(
-                        SqlState.UNDEFINED_TABLE,
+        throw SqlErrors.undefinedTable(
                         "relation \"%s\" in %s clause not found in FROM clause"
                                 .formatted(name.relname(), name(clause)))
                 .at(location);
@@ -131,7 +124,8 @@ final class LockingClauseAnalyzer {
     /// wait policy win.
     private static void mark(Query query, LockingClause clause, int entry, boolean isPushedDown) {
         if (query.range.get(entry - 1) instanceof RangeEntry.Table table && table.past() != null) {
-            throw unsupported(name(clause) + " cannot be applied to a table with FOR SYSTEM_TIME");
+            throw SqlErrors.notSupported(
+                    name(clause) + " cannot be applied to a table with FOR SYSTEM_TIME");
         }
         var strength = clause.strength();
         var waiting = clause.waitPolicy();

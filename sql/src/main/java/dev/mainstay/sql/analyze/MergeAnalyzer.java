@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.PreparableStmt.MergeAction;
 import dev.mainstay.sql.ast.PreparableStmt.MergeStmt;
 import dev.mainstay.sql.ast.PreparableStmt.MergeWhenClause;
 import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Query;
@@ -23,8 +24,7 @@ final class MergeAnalyzer {
         var query = scope.query;
         var with = merge.withClause();
         if (with != null && with.recursive()) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "WITH RECURSIVE is not supported for MERGE statement");
+            throw SqlErrors.syntax("WITH RECURSIVE is not supported for MERGE statement");
         }
         CteAnalyzer.analyze(scope, with);
         checkReachable(merge.mergeWhenClauses());
@@ -62,8 +62,7 @@ final class MergeAnalyzer {
         for (var clause : clauses) {
             int kind = clause.matched() ? 1 : 0;
             if (isOver[kind]) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                         "unreachable WHEN clause specified after unconditional WHEN clause");
             }
             isOver[kind] = clause.condition() == null;

@@ -7,8 +7,7 @@ import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.TableRef;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,16 +26,13 @@ final class MultiAssignmentSources {
                 && link.subLinkType() == SubLinkType.EXPR) {
             values = columns(scope, link);
         } else {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "source for a multiple-column UPDATE item must be a sub-SELECT or ROW()"
                                     + " expression")
                     .at(ExpressionLocations.start(source) + 1);
         }
         if (values.size() != count) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "number of columns does not match number of values")
+            throw SqlErrors.syntax("number of columns does not match number of values")
                     .at(location);
         }
         return values;

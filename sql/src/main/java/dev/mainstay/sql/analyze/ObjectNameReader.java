@@ -3,6 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -66,9 +68,7 @@ final class ObjectNameReader {
                 }
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_TABLE,
-                "relation \"" + String.join(".", names) + "\" does not exist");
+        throw ObjectErrors.noRelation(String.join(".", names));
     }
 
     /// Resolves a type name. Errors carry no position, since the text is not the statement's.
@@ -92,12 +92,7 @@ final class ObjectNameReader {
     }
 
     private int role(String name) {
-        var role = catalog.role(name);
-        if (role == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
-        }
-        return role.oid();
+        return catalog.requireRole(name).oid();
     }
 
     private List<String> schemaChecked(List<String> names) {
@@ -123,8 +118,7 @@ final class ObjectNameReader {
                         .toList();
         var full = "\"" + String.join(".", names) + "\"";
         if (found.isEmpty()) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_FUNCTION, "function " + full + " does not exist");
+            throw SqlErrors.undefinedFunction("function " + full + " does not exist");
         }
         if (found.size() > 1) {
             throw new SqlException(
@@ -143,8 +137,7 @@ final class ObjectNameReader {
                 return procedure.oid();
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist");
+        throw SqlErrors.undefinedFunction("function \"" + text + "\" does not exist");
     }
 
     /// Returns the operators that a name, with or without a schema, may mean.
@@ -171,7 +164,7 @@ final class ObjectNameReader {
     }
 
     private static SqlException missingOperator(String text) {
-        return new SqlException(SqlState.UNDEFINED_FUNCTION, "operator does not exist: " + text);
+        return SqlErrors.undefinedFunction("operator does not exist: " + text);
     }
 
     private int operatorWithTypes(String text) {
@@ -200,13 +193,11 @@ final class ObjectNameReader {
         static Signature split(String text) {
             int open = text.indexOf('(');
             if (open < 0) {
-                throw new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION, "expected a left parenthesis");
+                throw SqlErrors.invalidText("expected a left parenthesis");
             }
             var whole = text.stripTrailing();
             if (!whole.endsWith(")")) {
-                throw new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION, "expected a right parenthesis");
+                throw SqlErrors.invalidText("expected a right parenthesis");
             }
             var types = new ArrayList<String>();
             int depth = 0;

@@ -7,8 +7,9 @@ import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
@@ -36,8 +37,7 @@ final class OnConflictAnalyzer {
                     false, arbiters.indexes(), arbiters.inference(), List.of(), null, 0);
         }
         if (infer == null) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                             "ON CONFLICT DO UPDATE requires inference specification or constraint"
                                     + " name")
                     .withHint("For example, ON CONFLICT (column_name).")
@@ -54,8 +54,7 @@ final class OnConflictAnalyzer {
         if (table.relation().indexes().stream()
                 .anyMatch(
                         index -> index.isExclusion() && arbiters.indexes().contains(index.oid()))) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "ON CONFLICT DO UPDATE not supported with exclusion constraints");
         }
         scope.namespace.add(shown(scope, table, excluded).visible(true, false));
@@ -116,10 +115,7 @@ final class OnConflictAnalyzer {
                     return new Candidates(List.of(constraint.index()), null);
                 }
             }
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "constraint \"%s\" for table \"%s\" does not exist"
-                            .formatted(name, relation.name()));
+            throw ObjectErrors.noConstraint(name, relation.name());
         }
         var columns = new ArrayList<Integer>();
         var expressions = new ArrayList<Expr>();
@@ -212,9 +208,7 @@ final class OnConflictAnalyzer {
     }
 
     private static SqlException notAllowed(String what, int location) {
-        return new SqlException(
-                        SqlState.INVALID_COLUMN_REFERENCE,
-                        what + " is not allowed in ON CONFLICT clause")
+        return SqlErrors.invalidColumnReference(what + " is not allowed in ON CONFLICT clause")
                 .at(location);
     }
 

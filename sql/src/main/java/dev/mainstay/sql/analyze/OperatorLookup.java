@@ -1,5 +1,7 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -55,8 +57,7 @@ final class OperatorLookup {
 
     private void checkDefined(Operator operator, int location) {
         if (operator.function() == 0) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_FUNCTION,
+            throw SqlErrors.undefinedFunction(
                             "operator is only a shell: %s%s %s"
                                     .formatted(
                                             operator.left() == 0
@@ -88,14 +89,10 @@ final class OperatorLookup {
             throw wrongObject("op ANY/ALL (array) requires operator to yield boolean", location);
         }
         int wanted = arrayType;
-        if (!TypeCatalog.isPolymorphic(declared[1])) {
+        if (!Oids.isPolymorphic(declared[1])) {
             wanted = types.arrayOf(declared[1]);
             if (wanted == 0) {
-                throw new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
-                                "could not find array type for data type "
-                                        + types.name(declared[1]))
-                        .at(location);
+                throw ObjectErrors.noArrayType(types.name(declared[1])).at(location);
             }
         }
         return new Expr.ScalarArrayCall(
@@ -108,7 +105,7 @@ final class OperatorLookup {
     }
 
     private static SqlException wrongObject(String message, int location) {
-        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message).at(location);
+        return SqlErrors.wrongObjectType(message).at(location);
     }
 
     Operator binary(List<String> name, int left, int right, int location) {
@@ -172,9 +169,7 @@ final class OperatorLookup {
             return OperatorCatalog.get(analysis.catalog, callable.getFirst().oid());
         }
         if (callable.isEmpty()) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_FUNCTION,
-                            "operator does not exist: " + signature.get())
+            throw SqlErrors.undefinedFunction("operator does not exist: " + signature.get())
                     .withHint(
                             count == 1
                                     ? "No operator matches the given name and argument type. You"

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.seed.Seed;
@@ -82,9 +82,7 @@ final class OrderedSetAnalyzer {
     }
 
     private static SqlException wrongCount(Procedure procedure, String hint) {
-        return new SqlException(
-                        SqlState.UNDEFINED_FUNCTION,
-                        "function " + procedure.name() + " does not exist")
+        return SqlErrors.undefinedFunction("function " + procedure.name() + " does not exist")
                 .withHint(hint);
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -60,8 +61,7 @@ final class ParameterTypes {
 
     Expr reference(int number, int location) {
         if (types == null || number <= 0 || number > MAX_NUMBER) {
-            throw new SqlException(SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + number)
-                    .at(location);
+            throw StatementErrors.noParameter(number).at(location);
         }
         while (types.size() < number) {
             types.add(Oids.UNKNOWN);

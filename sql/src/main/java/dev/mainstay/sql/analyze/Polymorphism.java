@@ -2,8 +2,8 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.catalog.RangeTypes;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,16 +44,14 @@ final class Polymorphism {
             AnalysisState analysis, int[] actual, int[] declared, int count, int result) {
         boolean isGeneric = false;
         for (int i = 0; i < count && !isGeneric; i++) {
-            isGeneric = TypeCatalog.isPolymorphic(declared[i]);
+            isGeneric = Oids.isPolymorphic(declared[i]);
         }
         if (!isGeneric) {
             return result;
         }
         var binding = new Polymorphism(analysis);
         if (!binding.bind(actual, declared, count)) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "arguments declared \"anyelement\" are not all alike");
+            throw SqlErrors.typeMismatch("arguments declared \"anyelement\" are not all alike");
         }
         for (int i = 0; i < count; i++) {
             declared[i] = binding.actualOf(declared[i], actual[i]);
@@ -243,9 +241,7 @@ final class Polymorphism {
     private int arrayOf(int type) {
         int found = types.arrayOf(type);
         if (found == 0) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "could not find array type for data type " + types.name(type));
+            throw ObjectErrors.noArrayType(types.name(type));
         }
         return found;
     }
@@ -255,12 +251,9 @@ final class Polymorphism {
             return type;
         }
         if (array == Oids.ANYARRAY) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "cannot determine element type of \"anyarray\" argument");
+            throw SqlErrors.typeMismatch("cannot determine element type of \"anyarray\" argument");
         }
-        throw new SqlException(
-                SqlState.DATATYPE_MISMATCH,
+        throw SqlErrors.typeMismatch(
                 "could not determine polymorphic type" + name + " because input has type unknown");
     }
 }

@@ -2,8 +2,9 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,7 @@ public record QualifiedName(@Nullable String schema, String name) {
     }
 
     private static SqlException inOtherDatabase(String name) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "cross-database references are not implemented: " + name);
+        return SqlErrors.notSupported("cross-database references are not implemented: " + name);
     }
 
     public static QualifiedName of(List<String> names, CatalogView catalog) {
@@ -49,8 +48,7 @@ public record QualifiedName(@Nullable String schema, String name) {
                 yield new QualifiedName(names.get(1), names.get(2));
             }
             default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "improper qualified name (too many dotted names): "
                                     + String.join(".", names));
         };
@@ -59,10 +57,7 @@ public record QualifiedName(@Nullable String schema, String name) {
     static int namespace(String schema, CatalogView catalog, int position) {
         var namespace = catalog.namespace(schema);
         if (namespace == null) {
-            throw new SqlException(
-                            SqlState.INVALID_SCHEMA_NAME,
-                            "schema \"" + schema + "\" does not exist")
-                    .at(position);
+            throw ObjectErrors.noSchema(schema).at(position);
         }
         return namespace.oid();
     }

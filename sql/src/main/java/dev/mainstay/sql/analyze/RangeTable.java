@@ -4,8 +4,8 @@ import dev.mainstay.sql.ast.TableRef.Alias;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
@@ -164,10 +164,24 @@ final class RangeTable {
         }
         if (next < alias.colnames().size()) {
             long available = names.stream().filter(name -> !name.isEmpty()).count();
-            throw new SqlException(
-                    SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                     "%s \"%s\" has %d columns available but %d columns specified"
                             .formatted(what, table, available, alias.colnames().size()));
         }
+    }
+
+    /// Returns the range table entry of a subquery that is not lateral.
+    static RangeEntry.Subquery subqueryEntry(Query query, String alias) {
+        var names = new ArrayList<String>();
+        var types = new ArrayList<Integer>();
+        var typmods = new ArrayList<Integer>();
+        for (var target : query.targets) {
+            if (!target.isJunk()) {
+                names.add(target.name());
+                types.add(target.expression().type());
+                typmods.add(target.expression().typmod());
+            }
+        }
+        return new RangeEntry.Subquery(query, 0, false, alias, names, types, typmods);
     }
 }

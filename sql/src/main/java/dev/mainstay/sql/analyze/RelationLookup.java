@@ -4,8 +4,8 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +49,7 @@ final class RelationLookup {
         int location = name.location() + 1;
         var catalogName = name.catalogname();
         if (catalogName != null && !catalogName.equals(analysis.catalog.currentDatabase().name())) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "cross-database references are not implemented: \""
                                     + name.text()
                                     + "\"")
@@ -62,9 +61,7 @@ final class RelationLookup {
             throw missing(analysis, name).at(location);
         }
         if (relation.kind() == RelationKind.COMPOSITE_TYPE) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
-                            "\"" + relation.name() + "\" is a composite type")
+            throw SqlErrors.wrongObjectType("\"" + relation.name() + "\" is a composite type")
                     .at(location);
         }
         analysis.context.relations().accept(relation.oid());
@@ -80,11 +77,9 @@ final class RelationLookup {
                                         analysis.catalog.tableOfIndex(path, name.relname()) != null)
                         : isIndex(analysis, schema, name.relname());
         if (isIndex) {
-            return new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "\"" + name.relname() + "\" is an index");
+            return SqlErrors.wrongObjectType("\"" + name.relname() + "\" is an index");
         }
-        return new SqlException(
-                SqlState.UNDEFINED_TABLE,
+        return SqlErrors.undefinedTable(
                 "relation \""
                         + (schema == null ? "" : schema + ".")
                         + name.relname()

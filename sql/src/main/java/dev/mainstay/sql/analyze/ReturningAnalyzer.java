@@ -1,8 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.ResTarget;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Query.Target;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +17,7 @@ final class ReturningAnalyzer {
         }
         var targets = TargetListAnalyzer.analyze(scope, written, ExpressionKind.RETURNING);
         if (targets.isEmpty()) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "RETURNING must have at least one column")
+            throw SqlErrors.syntax("RETURNING must have at least one column")
                     .at(written.getFirst().location() + 1);
         }
         TargetListAnalyzer.resolveUnknowns(scope, targets);

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.BoolKind;
@@ -21,9 +21,7 @@ final class RowComparisonAnalyzer {
             throw unequalLengths(location);
         }
         if (left.isEmpty()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED, "cannot compare rows of zero length")
-                    .at(location);
+            throw SqlErrors.notSupported("cannot compare rows of zero length").at(location);
         }
         var pairs = new ArrayList<Expr>(left.size());
         for (int i = 0; i < left.size(); i++) {
@@ -47,8 +45,7 @@ final class RowComparisonAnalyzer {
             case ">=", "~>=~" -> ordered(RowCompareKind.GREATER_OR_EQUAL, pairs);
             case ">", "~>~" -> ordered(RowCompareKind.GREATER, pairs);
             default ->
-                    throw new SqlException(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                                     "could not determine interpretation of row comparison operator "
                                             + String.join(".", name))
                             .withHint(
@@ -59,25 +56,20 @@ final class RowComparisonAnalyzer {
     }
 
     static SqlException unequalLengths(int location) {
-        return new SqlException(
-                        SqlState.SYNTAX_ERROR, "unequal number of entries in row expressions")
-                .at(location);
+        return SqlErrors.syntax("unequal number of entries in row expressions").at(location);
     }
 
     private static Expr pair(
             QueryScope scope, List<String> name, Expr left, Expr right, int location) {
         var call = scope.analysis.operators.call(name, left, right, location);
         if (call.type() != Oids.BOOL) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "row comparison operator must yield type boolean, not type "
                                     + scope.analysis.types.name(call.type()))
                     .at(location);
         }
         if (SetReturningCalls.isIn(call)) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "row comparison operator must not return a set")
+            throw SqlErrors.typeMismatch("row comparison operator must not return a set")
                     .at(location);
         }
         return call;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.analyze.RowFieldLookup.Field;
 import dev.mainstay.sql.ast.PreparableStmt.CommonTableExpr;
 import dev.mainstay.sql.ast.PreparableStmt.CteCycleClause;
 import dev.mainstay.sql.ast.PreparableStmt.CteSearchClause;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -90,7 +91,7 @@ record SearchCycleClauses(
     }
 
     private static SqlException syntaxError(String message, int location) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message).at(location + 1);
+        return SqlErrors.syntax(message).at(location + 1);
     }
 
     private static void checkColumns(

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.LevelShift;
 import dev.mainstay.sql.query.Query;
@@ -47,13 +46,11 @@ final class SearchCycleRewrite {
             throw new AssertionError(item.name());
         }
         if (!(node.left() instanceof SetOperation.Leaf(int left))) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "with a SEARCH or CYCLE clause, the left side of the UNION must be a SELECT");
         }
         if (!(node.right() instanceof SetOperation.Leaf(int right))) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                     "with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT");
         }
         union.range.set(left - 1, first((RangeEntry.Subquery) union.range.get(left - 1)));
@@ -158,8 +155,7 @@ final class SearchCycleRewrite {
                 return i;
             }
         }
-        throw new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        throw SqlErrors.notSupported(
                 ("with a SEARCH or CYCLE clause, the recursive reference to WITH query \"%s\" must"
                                 + " be at the top level of its right-hand SELECT")
                         .formatted(item.name()));
@@ -170,7 +166,7 @@ final class SearchCycleRewrite {
             RangeEntry.Subquery entry, Query query, List<Expr> added, String alias) {
         LevelShift.raise(query, 1);
         var outer = new Query();
-        var inner = shape(query, alias);
+        var inner = RangeTable.subqueryEntry(query, alias);
         outer.range.add(inner);
         outer.wrappedColumns = width;
 
@@ -191,21 +187,7 @@ final class SearchCycleRewrite {
         for (int i = 0; i < added.size(); i++) {
             outer.targets.add(new Target(added.get(i), names.get(i).name(), 0, false, 0, 0, 0));
         }
-        return shape(outer, entry.alias());
-    }
-
-    private static RangeEntry.Subquery shape(Query query, String alias) {
-        var names = new ArrayList<String>();
-        var types = new ArrayList<Integer>();
-        var typmods = new ArrayList<Integer>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                names.add(target.name());
-                types.add(target.expression().type());
-                typmods.add(target.expression().typmod());
-            }
-        }
-        return new RangeEntry.Subquery(query, 0, false, alias, names, types, typmods);
+        return RangeTable.subqueryEntry(outer, entry.alias());
     }
 
     /// Builds a row of the named columns, preceded by `first` unless that is null.

@@ -4,8 +4,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
@@ -72,7 +71,7 @@ final class SelectAnalyzer {
     private static void checkInto(SelectStmt select) {
         var into = select.intoClause();
         if (into != null) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "SELECT ... INTO is not allowed here")
+            throw SqlErrors.syntax("SELECT ... INTO is not allowed here")
                     .at(into.rel().location() + 1);
         }
     }
@@ -127,8 +126,7 @@ final class SelectAnalyzer {
                         scope, select.sortClause(), ExpressionKind.ORDER_BY, false);
         limit(scope, select);
         if (!select.lockingClause().isEmpty()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     LockingClauseAnalyzer.name(select.lockingClause().getFirst())
                             + " cannot be applied to VALUES");
         }
@@ -139,8 +137,7 @@ final class SelectAnalyzer {
         int width = rows.getFirst().size();
         for (var row : rows) {
             if (row.size() != width) {
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR, "VALUES lists must all be the same length")
+                throw SqlErrors.syntax("VALUES lists must all be the same length")
                         .at(ExprLocations.of(row));
             }
         }

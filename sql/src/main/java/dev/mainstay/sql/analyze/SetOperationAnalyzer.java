@@ -4,8 +4,8 @@ import dev.mainstay.sql.analyze.NamespaceItem.Column;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.LevelShift;
 import dev.mainstay.sql.query.Query;
@@ -68,9 +68,7 @@ final class SetOperationAnalyzer {
                 SortClauseAnalyzer.orderBy(
                         scope, select.sortClause(), ExpressionKind.ORDER_BY, false);
         if (query.targets.size() > names.size()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "invalid UNION/INTERSECT/EXCEPT ORDER BY clause")
+            throw SqlErrors.notSupported("invalid UNION/INTERSECT/EXCEPT ORDER BY clause")
                     .withDetail(
                             "Only result column names can be used, not expressions or functions.")
                     .withHint(
@@ -91,8 +89,7 @@ final class SetOperationAnalyzer {
     }
 
     private static SqlException notWithLocking(SelectStmt select) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                 LockingClauseAnalyzer.name(select.lockingClause().getFirst())
                         + " is not allowed with UNION/INTERSECT/EXCEPT");
     }
@@ -124,9 +121,7 @@ final class SetOperationAnalyzer {
         }
         var into = select.intoClause();
         if (into != null) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "INTO is only allowed on first SELECT of UNION/INTERSECT/EXCEPT")
+            throw SqlErrors.syntax("INTO is only allowed on first SELECT of UNION/INTERSECT/EXCEPT")
                     .at(into.rel().location() + 1);
         }
         var inner = scope.child();
@@ -152,17 +147,7 @@ final class SetOperationAnalyzer {
     }
 
     private static RangeEntry.Subquery entry(Query query, int place) {
-        var names = new ArrayList<String>();
-        var types = new ArrayList<Integer>();
-        var typmods = new ArrayList<Integer>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                names.add(target.name());
-                types.add(target.expression().type());
-                typmods.add(target.expression().typmod());
-            }
-        }
-        return new RangeEntry.Subquery(query, 0, false, "*SELECT* " + place, names, types, typmods);
+        return RangeTable.subqueryEntry(query, "*SELECT* " + place);
     }
 
     private Part node(SelectStmt select, boolean isTop) {
@@ -186,9 +171,7 @@ final class SetOperationAnalyzer {
         var right = part(select.rarg(), false);
         recursionBarrier = outerBar;
         if (left.columns().size() != right.columns().size()) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "each " + name + " query must have the same number of columns")
+            throw SqlErrors.syntax("each " + name + " query must have the same number of columns")
                     .at(ExprLocations.of(right.columns()));
         }
         return combine(select, left, right);

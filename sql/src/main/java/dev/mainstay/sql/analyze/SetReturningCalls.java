@@ -1,7 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 
@@ -34,8 +33,7 @@ final class SetReturningCalls {
     /// one.
     static void check(QueryScope scope, int location) {
         if (!scope.kind.allowsSets()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "set-returning functions are not allowed in " + scope.kind.errorName)
                     .at(location);
         }

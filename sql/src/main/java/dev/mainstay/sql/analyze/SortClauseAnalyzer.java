@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -78,9 +79,7 @@ final class SortClauseAnalyzer {
         }
         if (item instanceof Expression.AConst(var constant, int location)) {
             if (!(constant instanceof Constant.IntegerValue(int position))) {
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR, "non-integer constant in " + kind.title)
-                        .at(location + 1);
+                throw SqlErrors.syntax("non-integer constant in " + kind.title).at(location + 1);
             }
             return checked(scope, findPosition(scope, position, location + 1, kind), kind);
         }
@@ -121,8 +120,7 @@ final class SortClauseAnalyzer {
                 return i;
             }
         }
-        throw new SqlException(
-                        SqlState.INVALID_COLUMN_REFERENCE,
+        throw SqlErrors.invalidColumnReference(
                         "%s position %d is not in select list".formatted(kind.title, position))
                 .at(location);
     }
@@ -188,8 +186,7 @@ final class SortClauseAnalyzer {
         for (var sorted : query.orderBy) {
             var target = target(scope, sorted.group());
             if (target.isJunk()) {
-                throw new SqlException(
-                                SqlState.INVALID_COLUMN_REFERENCE,
+                throw SqlErrors.invalidColumnReference(
                                 "for SELECT DISTINCT, ORDER BY expressions must appear in select"
                                         + " list")
                         .at(ExprLocations.of(target.expression()));
@@ -202,8 +199,7 @@ final class SortClauseAnalyzer {
             }
         }
         if (clauses.isEmpty()) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "SELECT DISTINCT must have at least one column");
+            throw SqlErrors.syntax("SELECT DISTINCT must have at least one column");
         }
         return clauses;
     }
@@ -251,8 +247,7 @@ final class SortClauseAnalyzer {
     }
 
     private static SqlException mustMatch(List<Expression> items, int index) {
-        return new SqlException(
-                        SqlState.INVALID_COLUMN_REFERENCE,
+        return SqlErrors.invalidColumnReference(
                         "SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
                 .at(ExpressionLocations.start(items.get(index)) + 1);
     }

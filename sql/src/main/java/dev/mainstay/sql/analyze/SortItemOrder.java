@@ -1,8 +1,8 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.DefaultOrders;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
@@ -38,8 +38,7 @@ record SortItemOrder(int operator, int equality, boolean isDescending, boolean a
         var operator = analysis.operators.binary(item.useOp(), key.type(), key.type(), location);
         var order = DefaultOrders.ofOperator(operator.oid());
         if (order == null) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                             "operator "
                                     + String.join(".", item.useOp())
                                     + " is not a valid ordering operator")

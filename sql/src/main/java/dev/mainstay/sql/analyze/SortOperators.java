@@ -1,7 +1,6 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInCasts;
 import dev.mainstay.sql.function.DefaultOrders;
 import dev.mainstay.sql.function.DefaultOrders.Order;
@@ -66,8 +65,7 @@ final class SortOperators {
     static Order sortable(AnalysisState analysis, int type, int location) {
         var order = of(analysis, type);
         if (order.less() == 0) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_FUNCTION,
+            throw SqlErrors.undefinedFunction(
                             "could not identify an ordering operator for type "
                                     + analysis.types.name(type))
                     .withHint("Use an explicit ordering operator or modify the query.")
@@ -79,8 +77,7 @@ final class SortOperators {
     static Order comparable(AnalysisState analysis, int type, int location) {
         var order = of(analysis, type);
         if (order.equal() == 0) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_FUNCTION,
+            throw SqlErrors.undefinedFunction(
                             "could not identify an equality operator for type "
                                     + analysis.types.name(type))
                     .at(location);
@@ -91,8 +88,7 @@ final class SortOperators {
     /// Checks that GREATEST and LEAST can compare the type.
     static void checkOrdered(AnalysisState analysis, int type) {
         if (of(analysis, type).less() == 0) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_FUNCTION,
+            throw SqlErrors.undefinedFunction(
                     "could not identify a comparison function for type "
                             + analysis.types.name(type));
         }

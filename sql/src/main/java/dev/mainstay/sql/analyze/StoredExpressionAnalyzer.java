@@ -39,7 +39,7 @@ final class StoredExpressionAnalyzer {
                 ExpressionAnalyzer.analyze(new QueryScope(analysis.ofStoredText(), null), parsed);
         int type = procedure.argumentTypes().get(parameter);
         // The defaults of built-in functions need no coercion.
-        boolean isOwn = Integer.compareUnsigned(procedure.oid(), CatalogKeys.FIRST_OID) < 0;
+        boolean isOwn = CatalogKeys.isBuiltIn(procedure.oid());
         var fitted =
                 isOwn || value.type() == type || value.type() == Oids.UNKNOWN
                         ? null

@@ -2,8 +2,8 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.SubLinkKind;
 import dev.mainstay.sql.query.Query;
@@ -38,9 +38,7 @@ final class SubLinkAnalyzer {
     private static Query subquery(QueryScope scope, SelectStmt select, int location) {
         var place = scope.kind.subqueryErrorName;
         if (place != null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + place)
-                    .at(location);
+            throw SqlErrors.notSupported("cannot use subquery in " + place).at(location);
         }
         scope.query.hasSubLinks = true;
         var inner = scope.child();
@@ -61,8 +59,7 @@ final class SubLinkAnalyzer {
     private static Expr onlyColumn(Query query, int location) {
         var columns = columns(query);
         if (columns.size() != 1) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "subquery must return only one column")
-                    .at(location);
+            throw SqlErrors.syntax("subquery must return only one column").at(location);
         }
         return columns.getFirst();
     }
@@ -75,10 +72,7 @@ final class SubLinkAnalyzer {
             type = column.type();
         }
         if (type == 0) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
-                            "could not find array type for data type " + types.name(column.type()))
-                    .at(location);
+            throw ObjectErrors.noArrayType(types.name(column.type())).at(location);
         }
         return new Expr.SubLink(SubLinkKind.ARRAY, null, query, type, column.typmod(), location);
     }
@@ -122,8 +116,7 @@ final class SubLinkAnalyzer {
             right.add(new Expr.Param(-right.size() - 1, true, column.type(), column.typmod(), 0));
         }
         if (left.size() != right.size()) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                             "subquery has too "
                                     + (left.size() < right.size() ? "many" : "few")
                                     + " columns")

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.analyze.CoercionPath.Context;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CastCatalog;
@@ -51,8 +52,7 @@ public final class SupportFunctions {
         }
         if (found.isEmpty()) {
             throw parameters == null
-                    ? new SqlException(
-                            SqlState.UNDEFINED_FUNCTION,
+                    ? SqlErrors.undefinedFunction(
                             "could not find a function named \"" + text + "\"")
                     : missing(name, parameters);
         }
@@ -114,7 +114,7 @@ public final class SupportFunctions {
     private static int[] binding(List<Integer> arguments, int[] declared) {
         return IntStream.range(0, declared.length)
                 .map(i ->
-                        arguments.get(i) == declared[i] && TypeCatalog.isPolymorphic(declared[i])
+                        arguments.get(i) == declared[i] && Oids.isPolymorphic(declared[i])
                                 ? Oids.UNKNOWN
                                 : arguments.get(i))
                 .toArray();
@@ -148,7 +148,7 @@ public final class SupportFunctions {
         int base = types.base(source);
         var cast = CastCatalog.of(analysis.catalog, base, target);
         return base == target
-                || (TypeCatalog.isPolymorphic(target)
+                || (Oids.isPolymorphic(target)
                         && analysis.coercions.canCoerce(base, target, Context.IMPLICIT))
                 || (target == Oids.RECORD && types.isComposite(base))
                 || (cast != null
@@ -176,13 +176,11 @@ public final class SupportFunctions {
     }
 
     private SqlException missing(List<String> name, List<Integer> arguments) {
-        return new SqlException(
-                SqlState.UNDEFINED_FUNCTION, signature(name, arguments) + " does not exist");
+        return SqlErrors.undefinedFunction(signature(name, arguments) + " does not exist");
     }
 
     private SqlException mismatch(List<String> name, List<Integer> arguments, String problem) {
-        return new SqlException(
-                SqlState.DATATYPE_MISMATCH, signature(name, arguments) + " " + problem);
+        return SqlErrors.typeMismatch(signature(name, arguments) + " " + problem);
     }
 
     private String signature(List<String> name, List<Integer> arguments) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -24,8 +25,7 @@ final class TableSampleAnalyzer {
         boolean isBuiltIn = name.size() == 1 || name.getFirst().equals("pg_catalog");
         var method = isBuiltIn ? METHODS.get(name.getLast()) : null;
         if (method == null) {
-            throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                             "tablesample method " + String.join(".", name) + " does not exist")
                     .at(written.location() + 1);
         }
@@ -64,8 +64,7 @@ final class TableSampleAnalyzer {
                         ? own.descriptor(scope.analysis.catalog)
                         : null;
         if (table == null || table.sequence() != null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "TABLESAMPLE clause can only be applied to tables and materialized"
                                     + " views")
                     .at(

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.Expression.AIndirection;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.ResTarget;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -133,9 +134,7 @@ final class TargetListAnalyzer {
             }
         }
         if (!hasTable) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid")
-                    .at(location);
+            throw SqlErrors.syntax("SELECT * with no tables specified is not valid").at(location);
         }
         return found;
     }
@@ -188,9 +187,8 @@ final class TargetListAnalyzer {
         var fields = RowFieldLookup.of(scope, row);
         if (fields == null) {
             throw row.type() == Oids.RECORD
-                    ? new SqlException(SqlState.SYNTAX_ERROR, "record type has not been registered")
-                    : new SqlException(
-                                    SqlState.WRONG_OBJECT_TYPE,
+                    ? SqlErrors.syntax("record type has not been registered")
+                    : SqlErrors.wrongObjectType(
                                     "type %s is not composite"
                                             .formatted(scope.analysis.types.name(row.type())))
                             .at(location);

@@ -3,8 +3,9 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
@@ -88,8 +89,7 @@ final class TargetTables {
                     case SEQUENCE -> "sequences";
                     default -> "this kind of relation";
                 };
-        return new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                         "cannot execute MERGE on relation \"" + relation.name() + "\"")
                 .withDetail("This operation is not supported for " + kind + ".");
     }
@@ -170,9 +170,7 @@ final class TargetTables {
     /// Throws unless the relation is a user's table.
     static void check(Relation relation) {
         if (relation.namespace() == PG_CATALOG) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied: \"" + relation.name() + "\" is a system catalog");
+            throw ObjectErrors.isSystemCatalog(relation.name());
         }
         switch (relation.kind()) {
             case TABLE, PARTITIONED_TABLE -> {}
@@ -183,8 +181,6 @@ final class TargetTables {
     }
 
     private static SqlException wrongKind(String kind, Relation relation) {
-        return new SqlException(
-                SqlState.WRONG_OBJECT_TYPE,
-                "cannot change " + kind + " \"" + relation.name() + "\"");
+        return SqlErrors.wrongObjectType("cannot change " + kind + " \"" + relation.name() + "\"");
     }
 }

@@ -3,8 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.TextSearchObject.Kind;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.List;
 
 /// Resolves the names of text search configurations, dictionaries, templates and parsers.
@@ -20,8 +19,7 @@ public final class TextSearchLookup {
                 schema == null ? searchPath : List.of(QualifiedName.namespace(schema, catalog, 0));
         var found = TextSearchObject.find(catalog, kind, path, names.getLast());
         if (found == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     kind.description() + " \"" + String.join(".", names) + "\" does not exist");
         }
         return found;

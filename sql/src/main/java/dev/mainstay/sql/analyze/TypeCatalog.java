@@ -2,11 +2,9 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 
@@ -22,9 +20,7 @@ final class TypeCatalog {
     PgType type(int oid) {
         var type = catalog.type(oid);
         if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "type with OID " + Integer.toUnsignedString(oid) + " does not exist");
+            throw ObjectErrors.noTypeWithOid(Integer.toUnsignedLong(oid));
         }
         return type;
     }
@@ -105,23 +101,5 @@ final class TypeCatalog {
 
     boolean isCollatable(int oid) {
         return CollationCatalog.of(catalog).ofType(oid) != 0;
-    }
-
-    static boolean isPolymorphic(int oid) {
-        return switch (oid) {
-            case Oids.ANYELEMENT,
-                    Oids.ANYARRAY,
-                    Oids.ANYNONARRAY,
-                    Oids.ANYENUM,
-                    Oids.ANYRANGE,
-                    Oids.ANYMULTIRANGE,
-                    Oids.ANYCOMPATIBLE,
-                    Oids.ANYCOMPATIBLEARRAY,
-                    Oids.ANYCOMPATIBLENONARRAY,
-                    Oids.ANYCOMPATIBLERANGE,
-                    Oids.ANYCOMPATIBLEMULTIRANGE ->
-                    true;
-            default -> false;
-        };
     }
 }

@@ -2,8 +2,8 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
@@ -42,8 +42,7 @@ final class TypeModifiers {
                     Math.min(only(modifiers), MAX_TIME_PRECISION);
             case Oids.INTERVAL -> interval(modifiers);
             default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "type modifier is not allowed for type \"" + name + "\"");
         };
     }
@@ -51,29 +50,29 @@ final class TypeModifiers {
     private static int length(String type, int max, List<Expression> modifiers) {
         int length = only(modifiers);
         if (length < 1) {
-            throw invalid("length for type " + type + " must be at least 1");
+            throw SqlErrors.invalidParameter("length for type " + type + " must be at least 1");
         }
         if (length > max) {
-            throw invalid("length for type " + type + " cannot exceed " + max);
+            throw SqlErrors.invalidParameter("length for type " + type + " cannot exceed " + max);
         }
         return length;
     }
 
     private static int numeric(List<Expression> modifiers) {
         if (modifiers.size() > 2) {
-            throw invalid("invalid NUMERIC type modifier");
+            throw SqlErrors.invalidParameter("invalid NUMERIC type modifier");
         }
         int precision = integer(modifiers.getFirst());
         int scale = modifiers.size() == 1 ? 0 : integer(modifiers.get(1));
         if (precision < 1 || precision > MAX_NUMERIC_PRECISION) {
-            throw invalid(
+            throw SqlErrors.invalidParameter(
                     "NUMERIC precision "
                             + precision
                             + " must be between 1 and "
                             + MAX_NUMERIC_PRECISION);
         }
         if (scale < -MAX_NUMERIC_PRECISION || scale > MAX_NUMERIC_PRECISION) {
-            throw invalid(
+            throw SqlErrors.invalidParameter(
                     "NUMERIC scale %d must be between -%d and %d"
                             .formatted(scale, MAX_NUMERIC_PRECISION, MAX_NUMERIC_PRECISION));
         }
@@ -92,7 +91,7 @@ final class TypeModifiers {
 
     private static int only(List<Expression> modifiers) {
         if (modifiers.size() != 1) {
-            throw invalid("invalid type modifier");
+            throw SqlErrors.invalidParameter("invalid type modifier");
         }
         return integer(modifiers.getFirst());
     }
@@ -105,20 +104,13 @@ final class TypeModifiers {
                             when !star && names.size() == 1 ->
                             names.getFirst();
                     default ->
-                            throw new SqlException(
-                                    SqlState.SYNTAX_ERROR,
+                            throw SqlErrors.syntax(
                                     "type modifiers must be simple constants or identifiers");
                 };
         try {
             return Integer.parseInt(text.strip());
         } catch (NumberFormatException _) {
-            throw new SqlException(
-                    SqlState.INVALID_TEXT_REPRESENTATION,
-                    "invalid input syntax for type integer: \"" + text + "\"");
+            throw SqlErrors.invalidText("invalid input syntax for type integer: \"" + text + "\"");
         }
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 }

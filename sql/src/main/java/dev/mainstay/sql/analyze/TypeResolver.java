@@ -2,8 +2,8 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +44,7 @@ public final class TypeResolver {
     }
 
     private static SqlException missing(TypeName name) {
-        return new SqlException(
-                        SqlState.UNDEFINED_OBJECT, "type \"" + text(name) + "\" does not exist")
-                .at(name.location() + 1);
+        return ObjectErrors.noType(text(name)).at(name.location() + 1);
     }
 
     private static String text(TypeName name) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.RangeEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +26,7 @@ final class UnknownNameErrors {
                 }
             }
         }
-        return new SqlException(
-                        SqlState.UNDEFINED_TABLE,
-                        "missing FROM-clause entry for table \"" + name + "\"")
+        return SqlErrors.undefinedTable("missing FROM-clause entry for table \"" + name + "\"")
                 .at(location);
     }
 
@@ -50,8 +48,7 @@ final class UnknownNameErrors {
     private static SqlException unreachable(QueryScope scope, RangeEntry entry, String name) {
         var alias = entry.alias();
         var visible = alias.equals(name) ? null : ColumnLookup.table(scope, null, alias, 0);
-        return new SqlException(
-                        SqlState.UNDEFINED_TABLE,
+        return SqlErrors.undefinedTable(
                         "invalid reference to FROM-clause entry for table \"" + name + "\"")
                 .withHint(
                         visible != null && visible.item().range().equals(entry)
@@ -70,7 +67,7 @@ final class UnknownNameErrors {
                 table == null
                         ? "column \"" + name + "\" does not exist"
                         : "column " + table + "." + name + " does not exist";
-        var error = new SqlException(SqlState.UNDEFINED_COLUMN, message).at(location);
+        var error = SqlErrors.undefinedColumn(message).at(location);
         var hint = new UnknownNameErrors().hint(scope, table, name);
         return hint == null ? error : error.withHint(hint);
     }

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.LevelShift;
@@ -269,9 +269,7 @@ final class UpdatableViews {
                     case DELETE -> "deleting from";
                     default -> "updating";
                 };
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "cannot " + verb + " view \"" + view.name() + "\"")
+        return SqlErrors.wrongState("cannot " + verb + " view \"" + view.name() + "\"")
                 .withDetail(obstacle + " are not automatically updatable.")
                 .withHint(
                         "To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule."
@@ -280,8 +278,7 @@ final class UpdatableViews {
 
     /// Returns the error 0A000 for a write to a computed column of a view.
     static SqlException notWritable(Query.Command command, Relation view, String column) {
-        return new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                         "cannot %s column \"%s\" of view \"%s\""
                                 .formatted(
                                         command == Query.Command.INSERT

@@ -6,8 +6,8 @@ import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
 import dev.mainstay.sql.ast.PreparableStmt.UpdateStmt;
 import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.TableRef;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
@@ -83,16 +83,10 @@ final class UpdateAnalyzer {
             throw UpdatableViews.notWritable(command, shown, name);
         }
         if (ColumnLookup.isSystemColumn(name)) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cannot assign to system column \"" + name + "\"")
+            throw SqlErrors.notSupported("cannot assign to system column \"" + name + "\"")
                     .at(location);
         }
-        throw new SqlException(
-                        SqlState.UNDEFINED_COLUMN,
-                        "column \"%s\" of relation \"%s\" does not exist"
-                                .formatted(name, shown.name()))
-                .at(location);
+        throw ObjectErrors.noColumn(name, shown.name()).at(location);
     }
 
     static List<Target> assignments(
@@ -153,8 +147,7 @@ final class UpdateAnalyzer {
             }
             var merged = onto(added.expression(), earlier.expression());
             if (merged == null || !AssignmentAnalyzer.isStore(earlier.expression())) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                         "multiple assignments to same column \"" + added.name() + "\"");
             }
             targets.set(i, earlier.with(merged));

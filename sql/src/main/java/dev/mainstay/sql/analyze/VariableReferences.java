@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -70,8 +71,7 @@ final class VariableReferences {
     }
 
     private static SqlException missing(List<String> names, int length, int location) {
-        return new SqlException(
-                        SqlState.UNDEFINED_COLUMN,
+        return SqlErrors.undefinedColumn(
                         "record \"%s\" has no field \"%s\""
                                 .formatted(names.get(length - 1), names.get(length)))
                 .at(location);

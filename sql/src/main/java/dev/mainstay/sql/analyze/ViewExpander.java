@@ -3,8 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -31,8 +31,7 @@ final class ViewExpander {
 
     static Query open(AnalysisState analysis, Relation view) {
         if (analysis.enclosingViews.contains(view.oid())) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
+            throw SqlErrors.invalidObject(
                     "infinite recursion detected in rules for relation \"" + view.name() + "\"");
         }
         var definition = view.definition();

@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.WindowDef;
 import dev.mainstay.sql.ast.WindowDef.Frame;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.FrameBound;
@@ -95,9 +96,7 @@ final class WindowAnalyzer {
         if (refname != null) {
             var base = find(scope, refname);
             if (base == null) {
-                throw new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
-                                "window \"" + refname + "\" does not exist")
+                throw SqlErrors.undefinedObject("window \"" + refname + "\" does not exist")
                         .at(written.location() + 1);
             }
             checkBase(written, base, partition, order);
@@ -219,8 +218,7 @@ final class WindowAnalyzer {
                             Oids.INTERVAL ->
                             new int[] {Oids.INTERVAL};
                     default ->
-                            throw new SqlException(
-                                            SqlState.FEATURE_NOT_SUPPORTED,
+                            throw SqlErrors.notSupported(
                                             "RANGE with offset PRECEDING/FOLLOWING is not supported"
                                                     + " for column type "
                                                     + types.name(column))
@@ -243,8 +241,7 @@ final class WindowAnalyzer {
             }
         }
         if (chosen == 0) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             ("RANGE with offset PRECEDING/FOLLOWING is not supported for column"
                                             + " type %s and offset type %s")
                                     .formatted(types.name(column), types.name(offset.type())))

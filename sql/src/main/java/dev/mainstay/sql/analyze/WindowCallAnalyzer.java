@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.WindowDef;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -43,8 +44,7 @@ final class WindowCallAnalyzer {
     private static void check(Expr argument) {
         int location = SetReturningCalls.firstLocation(argument);
         if (location >= 0) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "window function calls cannot contain set-returning function calls")
                     .withHint(
                             "You might be able to move the set-returning function into a LATERAL"
@@ -76,7 +76,7 @@ final class WindowCallAnalyzer {
                 return i;
             }
         }
-        throw new SqlException(SqlState.UNDEFINED_OBJECT, "window \"" + name + "\" does not exist")
+        throw SqlErrors.undefinedObject("window \"" + name + "\" does not exist")
                 .at(over.location() + 1);
     }
 }

@@ -68,7 +68,7 @@ public final class BuiltInObjects {
 
     /// Returns whether a schema cannot be changed, which holds for all built-in ones but `public`.
     public static boolean isFixed(int namespace) {
-        return namespace != PUBLIC && Integer.compareUnsigned(namespace, CatalogKeys.FIRST_OID) < 0;
+        return namespace != PUBLIC && CatalogKeys.isBuiltIn(namespace);
     }
 
     static Map<Key, CatalogObject> all() {

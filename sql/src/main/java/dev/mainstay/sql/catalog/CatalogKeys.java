@@ -138,4 +138,12 @@ public final class CatalogKeys {
                         .raw(bytes)
                         .toByteArray());
     }
+
+    public static boolean isBuiltIn(int oid) {
+        return Integer.compareUnsigned(oid, FIRST_OID) < 0;
+    }
+
+    public static boolean isUserDefined(int oid) {
+        return !isBuiltIn(oid);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Copyable;
@@ -244,5 +245,58 @@ public interface CatalogView {
     /// may be newer than the snapshot: see [NewestCatalog].
     default CatalogView ofWriters() {
         return this;
+    }
+
+    /// Returns true if the search path finds this relation or index by its unqualified name.
+    default boolean isVisible(int namespace, String name) {
+        for (int searched : searchPath()) {
+            if (relation(searched, name) != null || tableOfIndex(searched, name) != null) {
+                return searched == namespace;
+            }
+        }
+        return false;
+    }
+
+    default boolean isVisible(PgType type) {
+        for (int searched : searchPath()) {
+            if (type(searched, type.name()) != null) {
+                return searched == type.namespace();
+            }
+        }
+        return false;
+    }
+
+    // Look-ups that throw the error of PostgreSQL for what does not exist.
+
+    default PgType requireType(int oid) {
+        var found = type(oid);
+        if (found == null) {
+            throw ObjectErrors.noTypeWithOid(oid);
+        }
+        return found;
+    }
+
+    default Namespace requireNamespace(String name) {
+        var found = namespace(name);
+        if (found == null) {
+            throw ObjectErrors.noSchema(name);
+        }
+        return found;
+    }
+
+    default Role requireRole(String name) {
+        var found = role(name);
+        if (found == null) {
+            throw ObjectErrors.noRole(name);
+        }
+        return found;
+    }
+
+    default Role requireRole(int oid) {
+        var found = role(oid);
+        if (found == null) {
+            throw ObjectErrors.noRole(Integer.toUnsignedString(oid));
+        }
+        return found;
     }
 }

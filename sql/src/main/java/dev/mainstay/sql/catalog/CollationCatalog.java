@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Collator;
@@ -52,8 +51,7 @@ public final class CollationCatalog {
     public Collation get(int oid) {
         var found = find(oid);
         if (found == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "collation with OID " + Integer.toUnsignedString(oid) + " does not exist");
         }
         return found;

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,8 +46,7 @@ public final class ColumnMap {
                 isSame = false;
             }
             if (own == null || own.type() != column.type()) {
-                throw new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
+                throw SqlErrors.serializationFailure(
                         "could not serialize access due to a change of table \"%s\""
                                 .formatted(child.name()));
             }

@@ -68,7 +68,7 @@ final class MentionedOids {
     private void add(Relation relation) {
         add(relation.oid(), relation.namespace(), relation.rowType(), relation.rowArrayType());
         for (var column : relation.columns()) {
-            if (Integer.compareUnsigned(column.type(), CatalogKeys.FIRST_OID) >= 0) {
+            if (CatalogKeys.isUserDefined(column.type())) {
                 add(column.type());
             }
             addCollation(column.collation());

@@ -131,7 +131,7 @@ public final class PastCatalog {
         var any = old == null ? now : old;
         if (any instanceof Grants grants) {
             // Of the built-in objects, only a schema can be dropped.
-            if (Integer.compareUnsigned(grants.object(), CatalogKeys.FIRST_OID) < 0
+            if (CatalogKeys.isBuiltIn(grants.object())
                     && grants.catalog() != BuiltInObjects.CLASS_NAMESPACE) {
                 return now;
             }

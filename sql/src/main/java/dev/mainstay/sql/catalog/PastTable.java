@@ -152,7 +152,7 @@ public record PastTable(
         if (old == null || now == null) {
             return false;
         }
-        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
+        if (CatalogKeys.isBuiltIn(oid)) {
             return true;
         }
         if (old.kind() == TypeKind.DOMAIN) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Comparator;
@@ -57,8 +56,7 @@ public record Publication(
     public static Publication require(CatalogView catalog, String name) {
         var publication = find(catalog, name);
         if (publication == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "publication \"" + name + "\" does not exist");
+            throw SqlErrors.undefinedObject("publication \"" + name + "\" does not exist");
         }
         return publication;
     }
@@ -68,7 +66,7 @@ public record Publication(
         return relation.kind().isTable()
                 && relation.session() == 0
                 && !relation.isUnlogged()
-                && Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) >= 0;
+                && CatalogKeys.isUserDefined(relation.oid());
     }
 
     public Publication with(String newName, int newOwner) {

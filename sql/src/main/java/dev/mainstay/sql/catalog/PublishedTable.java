@@ -1,8 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Publication.Action;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,8 +87,7 @@ public record PublishedTable(
         var lists = covering.stream().map(one -> columns(catalog, one, table)).distinct().toList();
         if (lists.size() > 1) {
             var schema = Objects.requireNonNull(catalog.namespace(table.namespace()));
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot use different column lists for table \"%s.%s\" in different publications"
                             .formatted(schema.name(), table.name()));
         }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -186,5 +188,25 @@ public record Relation(
                 .filter(index -> !index.holdsRows() && index.storage() != 0)
                 .forEach(i -> storages.add(i.storage()));
         return storages;
+    }
+
+    /// Returns the column, or throws 42703.
+    public Column requireColumn(String column) {
+        var found = column(column);
+        if (found == null) {
+            throw ObjectErrors.noColumn(column, name);
+        }
+        return found;
+    }
+
+    /// Returns the constraint that an index enforces, or null.
+    public @Nullable Constraint constraintOf(Index index) {
+        for (var constraint : constraints) {
+            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                    && constraint.index() == index.oid()) {
+                return constraint;
+            }
+        }
+        return null;
     }
 }

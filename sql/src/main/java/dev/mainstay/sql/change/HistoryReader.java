@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.LsnText;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -73,17 +74,12 @@ public final class HistoryReader {
         if (lsn < begin) {
             throw new SqlException(
                             SqlState.SNAPSHOT_TOO_OLD,
-                            "changes after " + shown(lsn) + " are no longer kept")
-                    .withDetail("What was committed after " + shown(begin) + " still is.")
+                            "changes after " + LsnText.of(lsn) + " are no longer kept")
+                    .withDetail("What was committed after " + LsnText.of(begin) + " still is.")
                     .withHint(
                             "To begin with the rows that the tables have now, give NULL as the"
                                     + " position.");
         }
-    }
-
-    /// Returns an LSN as `pg_lsn` prints it.
-    public static String shown(long lsn) {
-        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
     }
 
     /// Reads one batch. Returns whether the view has nothing more.

@@ -1,11 +1,13 @@
 package dev.mainstay.sql.change;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.LsnText;
 import java.util.function.Predicate;
 
 /// Converts between revisions and LSNs within the retained history. Every node gives the same
@@ -28,7 +30,7 @@ final class RevisionLsns {
     }
 
     static long revisionOf(TransactionManager transactions, long lsn) {
-        var what = "position " + HistoryReader.shown(lsn);
+        var what = "position " + LsnText.of(lsn);
         try (var view =
                 reaching(transactions, what, now -> Long.compareUnsigned(now.lsn(), lsn) >= 0)) {
             if (lsn < view.history().begin()) {
@@ -65,7 +67,7 @@ final class RevisionLsns {
     }
 
     private static SqlException absent(String what) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, what + " does not exist");
+        return SqlErrors.invalidParameter(what + " does not exist");
     }
 
     private static SqlException gone(String what) {

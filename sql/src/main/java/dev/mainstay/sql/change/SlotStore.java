@@ -1,5 +1,6 @@
 package dev.mainstay.sql.change;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots.Definition;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.LsnText;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +47,7 @@ public final class SlotStore {
         return change((transaction, view) -> {
             var slot = StoredSlot.find(view, original).settled(view);
             if (!slot.isKept(view)) {
-                throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                throw SqlErrors.wrongState(
                         "cannot copy a replication slot that doesn't reserve WAL");
             }
             var _ = slot.checkForks(view, 0);
@@ -74,8 +75,7 @@ public final class SlotStore {
     }
 
     public static SqlException exists(String name) {
-        return new SqlException(
-                SqlState.DUPLICATE_OBJECT, "replication slot \"" + name + "\" already exists");
+        return SqlErrors.duplicateObject("replication slot \"" + name + "\" already exists");
     }
 
     /// Advances a slot, at most to the end of the log, and returns its new LSN.
@@ -119,18 +119,16 @@ public final class SlotStore {
 
     private static void checkCanAdvance(StoredSlot slot, ReadView view, long lsn) {
         if (!slot.isKept(view)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "replication slot \"" + slot.name() + "\" cannot be advanced")
                     .withDetail(
                             "This slot has never previously reserved WAL, or it has been"
                                     + " invalidated.");
         }
         if (Long.compareUnsigned(lsn, slot.lsn()) < 0) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                     "cannot advance replication slot to %s, minimum is %s"
-                            .formatted(HistoryReader.shown(lsn), HistoryReader.shown(slot.lsn())));
+                            .formatted(LsnText.of(lsn), LsnText.of(slot.lsn())));
         }
     }
 

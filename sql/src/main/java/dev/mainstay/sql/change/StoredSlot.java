@@ -1,7 +1,6 @@
 package dev.mainstay.sql.change;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -10,6 +9,7 @@ import dev.mainstay.statemachine.mvcc.Forks;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.support.LsnText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -63,8 +63,7 @@ public record StoredSlot(
     public static StoredSlot find(ReadView view, String name) {
         var record = view.record(key(name));
         if (record == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "replication slot \"" + name + "\" does not exist");
+            throw SqlErrors.undefinedObject("replication slot \"" + name + "\" does not exist");
         }
         return decode(name, record);
     }
@@ -130,20 +129,19 @@ public record StoredSlot(
         if (position != 0 && Long.compareUnsigned(position, fork.getAsLong()) <= 0) {
             return true;
         }
-        throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        throw SqlErrors.wrongState(
                         "the consumer of replication slot \"%s\" may have read commits that were lost"
                                 .formatted(name()))
                 .withDetail(
                         "A restore or a promotion has dropped the commits after %s, and the consumer %s."
                                 .formatted(
-                                        HistoryReader.shown(fork.getAsLong()),
+                                        LsnText.of(fork.getAsLong()),
                                         position == 0
                                                 ? "names no position"
-                                                : "is at " + HistoryReader.shown(position)))
+                                                : "is at " + LsnText.of(position)))
                 .withHint(
                         "Drop the slot, and copy the tables again. If the consumer has read none of those commits: SELECT pg_replication_slot_advance('%s', '%s')"
-                                .formatted(name(), HistoryReader.shown(lsn)));
+                                .formatted(name(), LsnText.of(lsn)));
     }
 
     StoredSlot givenUp() {

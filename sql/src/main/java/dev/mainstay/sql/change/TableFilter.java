@@ -10,8 +10,8 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
@@ -83,15 +83,13 @@ final class TableFilter {
         }
         if (table == null
                 || !(isFollowed(table) || (table.isPartitioned() && table.session() == 0))) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE, "\"" + text + "\" cannot be followed")
+            throw SqlErrors.wrongObjectType("\"" + text + "\" cannot be followed")
                     .withHint(
                             "Changes are kept of tables, but not of temporary ones. Those of ha.kv"
                                     + " are watched through the etcd API.");
         }
         if (!mayRead(table, catalog)) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table " + table.name());
+            throw SqlErrors.denied("permission denied for table " + table.name());
         }
         return Name.of(table, catalog);
     }
@@ -105,7 +103,7 @@ final class TableFilter {
     static boolean isFollowed(Relation table) {
         return table.kind() == RelationKind.TABLE
                 && table.session() == 0
-                && Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0
+                && CatalogKeys.isUserDefined(table.oid())
                 && table.storage() != EtcdRows.STORAGE;
     }
 

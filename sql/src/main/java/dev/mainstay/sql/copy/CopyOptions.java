@@ -1,8 +1,8 @@
 package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.ast.DefElem;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.ClientEncodings;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -77,11 +77,12 @@ public record CopyOptions(
                             "force_null",
                             "encoding" -> {}
                     default ->
-                            throw syntax("option \"" + option.defname() + "\" not recognized")
+                            throw SqlErrors.syntax(
+                                            "option \"" + option.defname() + "\" not recognized")
                                     .at(option.location() + 1);
                 }
                 if (byName.put(option.defname(), option) != null) {
-                    throw syntax("conflicting or redundant options").at(option.location() + 1);
+                    throw StatementErrors.conflictingOptions().at(option.location() + 1);
                 }
             }
         }
@@ -117,20 +118,21 @@ public record CopyOptions(
                 case "csv" -> Format.CSV;
                 case "binary" -> Format.BINARY;
                 default ->
-                        throw invalid("COPY format \"" + text("format", "") + "\" not recognized")
+                        throw SqlErrors.invalidParameter(
+                                        "COPY format \"" + text("format", "") + "\" not recognized")
                                 .at(option == null ? 0 : option.location() + 1);
             };
         }
 
         private void checkBinary() {
             if (byName.containsKey("delimiter")) {
-                throw syntax("cannot specify DELIMITER in BINARY mode");
+                throw SqlErrors.syntax("cannot specify DELIMITER in BINARY mode");
             }
             if (byName.containsKey("null")) {
-                throw syntax("cannot specify NULL in BINARY mode");
+                throw SqlErrors.syntax("cannot specify NULL in BINARY mode");
             }
             if (header() != Header.NONE) {
-                throw unable("cannot specify HEADER in BINARY mode");
+                throw SqlErrors.notSupported("cannot specify HEADER in BINARY mode");
             }
         }
 
@@ -145,22 +147,23 @@ public record CopyOptions(
                 case "false", "off", "0" -> Header.NONE;
                 case "match" -> {
                     if (!isFrom) {
-                        throw unable("cannot use \"match\" with HEADER in COPY TO");
+                        throw SqlErrors.notSupported("cannot use \"match\" with HEADER in COPY TO");
                     }
                     yield Header.MATCH;
                 }
-                default -> throw syntax("header requires a Boolean value or \"match\"");
+                default -> throw SqlErrors.syntax("header requires a Boolean value or \"match\"");
             };
         }
 
         private char delimiter(boolean isCsv) {
             var text = text("delimiter", isCsv ? "," : "\t");
             if (text.length() != 1 || text.charAt(0) > 127) {
-                throw unable("COPY delimiter must be a single one-byte character");
+                throw SqlErrors.notSupported("COPY delimiter must be a single one-byte character");
             }
             char delimiter = text.charAt(0);
             if (delimiter == '\r' || delimiter == '\n') {
-                throw invalid("COPY delimiter cannot be newline or carriage return");
+                throw SqlErrors.invalidParameter(
+                        "COPY delimiter cannot be newline or carriage return");
             }
             boolean isOfText =
                     delimiter == '\\'
@@ -168,7 +171,7 @@ public record CopyOptions(
                             || (delimiter >= 'a' && delimiter <= 'z')
                             || (delimiter >= '0' && delimiter <= '9');
             if (!isCsv && isOfText) {
-                throw invalid("COPY delimiter cannot be \"" + delimiter + "\"");
+                throw SqlErrors.invalidParameter("COPY delimiter cannot be \"" + delimiter + "\"");
             }
             return delimiter;
         }
@@ -178,11 +181,12 @@ public record CopyOptions(
                 return otherwise;
             }
             if (!isCsv) {
-                throw unable("COPY " + name + " available only in CSV mode");
+                throw SqlErrors.notSupported("COPY " + name + " available only in CSV mode");
             }
             var text = text(name, "");
             if (text.length() != 1 || text.charAt(0) > 127) {
-                throw unable("COPY " + name + " must be a single one-byte character");
+                throw SqlErrors.notSupported(
+                        "COPY " + name + " must be a single one-byte character");
             }
             return text.charAt(0);
         }
@@ -190,19 +194,22 @@ public record CopyOptions(
         private void check(CopyOptions options) {
             var nullText = options.nullText;
             if (nullText.indexOf('\n') >= 0 || nullText.indexOf('\r') >= 0) {
-                throw invalid("COPY null representation cannot use newline or carriage return");
+                throw SqlErrors.invalidParameter(
+                        "COPY null representation cannot use newline or carriage return");
             }
             if (options.isCsv() && options.delimiter == options.quote) {
-                throw invalid("COPY delimiter and quote must be different");
+                throw SqlErrors.invalidParameter("COPY delimiter and quote must be different");
             }
             checkForced("force_quote", "force quote", options.isCsv(), false);
             checkForced("force_not_null", "force not null", options.isCsv(), true);
             checkForced("force_null", "force null", options.isCsv(), true);
             if (nullText.indexOf(options.delimiter) >= 0) {
-                throw unable("COPY delimiter must not appear in the NULL specification");
+                throw SqlErrors.notSupported(
+                        "COPY delimiter must not appear in the NULL specification");
             }
             if (options.isCsv() && nullText.indexOf(options.quote) >= 0) {
-                throw unable("CSV quote character must not appear in the NULL specification");
+                throw SqlErrors.notSupported(
+                        "CSV quote character must not appear in the NULL specification");
             }
         }
 
@@ -211,10 +218,10 @@ public record CopyOptions(
                 return;
             }
             if (!isCsv) {
-                throw unable("COPY " + words + " available only in CSV mode");
+                throw SqlErrors.notSupported("COPY " + words + " available only in CSV mode");
             }
             if (isFrom != isOfFrom) {
-                throw unable(
+                throw SqlErrors.notSupported(
                         "COPY "
                                 + words
                                 + " only available using COPY "
@@ -242,7 +249,7 @@ public record CopyOptions(
                 case DefElem.Names(var names) -> names;
                 case DefElem.Star _ when name.equals("force_quote") -> List.of();
                 case null, default ->
-                        throw invalid(
+                        throw SqlErrors.invalidParameter(
                                         "argument to option \""
                                                 + name
                                                 + "\" must be a list of column names")
@@ -257,22 +264,11 @@ public record CopyOptions(
             }
             var name = ClientEncodings.canonical(text("encoding", ""));
             if (name == null) {
-                throw invalid("argument to option \"encoding\" must be a valid encoding name")
+                throw SqlErrors.invalidParameter(
+                                "argument to option \"encoding\" must be a valid encoding name")
                         .at(option.location() + 1);
             }
             return name.equals("UTF8") ? StandardCharsets.UTF_8 : ClientEncodings.charset(name);
-        }
-
-        private static SqlException syntax(String message) {
-            return new SqlException(SqlState.SYNTAX_ERROR, message);
-        }
-
-        private static SqlException invalid(String message) {
-            return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
-        }
-
-        private static SqlException unable(String message) {
-            return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.copy;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
@@ -130,7 +131,7 @@ final class LineReader {
                 end -= from;
                 from = 0;
             } else if (buffer.length >= LINE_MAX) {
-                throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "line of COPY is too long")
+                throw SqlErrors.limitExceeded("line of COPY is too long")
                         .withDetail("It may have %d MB.".formatted(LINE_MAX >> 20));
             } else {
                 int length =

@@ -3,8 +3,8 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.catalog.Column;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.type.Nesting;
 import java.util.HashMap;
@@ -68,15 +68,14 @@ public final class ColumnTypes {
         if (enclosingRows > 0) {
             return 0;
         }
-        throw DdlErrors.invalidTable(
+        throw SqlErrors.invalidTable(
                 "column \"%s\" has pseudo-type %s"
                         .formatted(column, new StoredSqlWriter(ddl).typeName(oid)));
     }
 
     private int depthOfParts(int oid, int relation) {
         if (oid == rowType) {
-            throw new SqlException(
-                    SqlState.INVALID_TABLE_DEFINITION,
+            throw SqlErrors.invalidTable(
                     "composite type %s cannot be made a member of itself"
                             .formatted(new StoredSqlWriter(ddl).typeName(oid)));
         }
@@ -96,11 +95,7 @@ public final class ColumnTypes {
     public static int collation(DdlStatement ddl, int type, List<String> name, int location) {
         int found = findCollation(ddl, name, location);
         if (TypeStorage.of(type, ddl.view()).collation() == 0) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "collations are not supported by type "
-                                    + new StoredSqlWriter(ddl).typeName(type))
-                    .at(location);
+            throw ObjectErrors.notCollatable(new StoredSqlWriter(ddl).typeName(type)).at(location);
         }
         return found;
     }

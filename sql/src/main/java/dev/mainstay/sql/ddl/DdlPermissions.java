@@ -13,8 +13,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Query;
@@ -29,15 +28,7 @@ public final class DdlPermissions {
 
     DdlPermissions(DdlStatement ddl) {
         this.ddl = ddl;
-        this.user = role(ddl, ddl.owner());
-    }
-
-    private static Role role(DdlStatement ddl, int oid) {
-        var role = ddl.view().role(oid);
-        if (role == null) {
-            throw DdlErrors.noRole(Integer.toUnsignedString(oid));
-        }
-        return role;
+        this.user = ddl.view().requireRole(ddl.owner());
     }
 
     public boolean isSuperuser() {
@@ -57,10 +48,6 @@ public final class DdlPermissions {
         return new RolePrivileges(ddl.view(), role);
     }
 
-    public static SqlException denied(String message) {
-        return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
-    }
-
     public void checkOwner(DdlStatement.Resolved found) {
         checkOwner(found, kind(found.kind()));
     }
@@ -68,7 +55,7 @@ public final class DdlPermissions {
     /// @param kind the kind of object, for the error message
     public void checkOwner(DdlStatement.Resolved found, String kind) {
         if (!hasPrivilegesOf(found.relation().owner())) {
-            throw denied("must be owner of " + kind + " " + found.name());
+            throw SqlErrors.denied("must be owner of " + kind + " " + found.name());
         }
     }
 
@@ -89,20 +76,21 @@ public final class DdlPermissions {
     public void checkTypeOwner(int type, int owner) {
         if (!hasPrivilegesOf(owner)) {
             var node = new ObjectAddress(BuiltInObjects.CLASS_TYPE, type, 0);
-            throw denied("must be owner of " + new ObjectDescriptions(ddl.view()).of(node));
+            throw SqlErrors.denied(
+                    "must be owner of " + new ObjectDescriptions(ddl.view()).of(node));
         }
     }
 
     public void checkOwner(Namespace namespace) {
         if (!hasPrivilegesOf(namespace.owner())) {
-            throw denied("must be owner of schema " + namespace.name());
+            throw SqlErrors.denied("must be owner of schema " + namespace.name());
         }
     }
 
     public void checkOwner(Routine routine) {
         if (!hasPrivilegesOf(routine.owner())) {
             var kind = routine.kind().name().toLowerCase(Locale.ROOT) + " ";
-            throw denied("must be owner of " + kind + routine.name());
+            throw SqlErrors.denied("must be owner of " + kind + routine.name());
         }
     }
 
@@ -118,20 +106,20 @@ public final class DdlPermissions {
 
     public void checkOwner(Extension extension) {
         if (!hasPrivilegesOf(extension.owner())) {
-            throw denied("must be owner of extension " + extension.name());
+            throw SqlErrors.denied("must be owner of extension " + extension.name());
         }
     }
 
     /// Checks the attribute CREATEDB, which the action needs.
     public void checkCreatesDatabases(String action) {
         if (!user.isSuperuser() && !user.createsDatabases()) {
-            throw denied("permission denied to " + action);
+            throw SqlErrors.denied("permission denied to " + action);
         }
     }
 
     public void checkOwner(PgDatabase database) {
         if (!hasPrivilegesOf(database.owner())) {
-            throw denied("must be owner of database " + database.name());
+            throw SqlErrors.denied("must be owner of database " + database.name());
         }
     }
 
@@ -155,7 +143,7 @@ public final class DdlPermissions {
         if (known != null
                 && !privileges(role)
                         .has(RolePrivileges.schema(known), AclPrivilege.CREATE, false)) {
-            throw denied("permission denied for schema " + known.name());
+            throw SqlErrors.denied("permission denied for schema " + known.name());
         }
     }
 
@@ -165,7 +153,7 @@ public final class DdlPermissions {
                         RolePrivileges.database(ddl.view().currentDatabase()),
                         AclPrivilege.TEMPORARY,
                         false)) {
-            throw denied(
+            throw SqlErrors.denied(
                     "permission denied to create temporary tables in database \""
                             + ddl.view().currentDatabase().name()
                             + "\"");
@@ -178,18 +166,18 @@ public final class DdlPermissions {
         var type = ddl.view().userType(known != null && known.isArray() ? known.element() : oid);
         if (type != null
                 && !privileges(user).has(RolePrivileges.type(type), AclPrivilege.USAGE, false)) {
-            throw denied("permission denied for type " + type.name());
+            throw SqlErrors.denied("permission denied for type " + type.name());
         }
     }
 
     /// @param isTrusted whether roles other than superusers may install it
     public void checkCreateExtension(String name, boolean isTrusted) {
         if (!isTrusted && !user.isSuperuser()) {
-            throw denied("permission denied to create extension \"" + name + "\"")
+            throw SqlErrors.denied("permission denied to create extension \"" + name + "\"")
                     .withHint("Must be superuser to create this extension.");
         }
         if (!createsInDatabase(user)) {
-            throw denied("permission denied to create extension \"" + name + "\"")
+            throw SqlErrors.denied("permission denied to create extension \"" + name + "\"")
                     .withHint(
                             "Must have CREATE privilege on current database to create this"
                                     + " extension.");
@@ -201,8 +189,9 @@ public final class DdlPermissions {
     }
 
     public void checkCreateInDatabase(int role) {
-        if (!createsInDatabase(role(ddl, role))) {
-            throw denied("permission denied for database " + ddl.view().currentDatabase().name());
+        if (!createsInDatabase(ddl.view().requireRole(role))) {
+            throw SqlErrors.denied(
+                    "permission denied for database " + ddl.view().currentDatabase().name());
         }
     }
 
@@ -216,7 +205,8 @@ public final class DdlPermissions {
 
     public void checkMember(int role) {
         if (!privileges(user).canSetRole(role)) {
-            throw denied("must be member of role \"" + role(ddl, role).name() + "\"");
+            throw SqlErrors.denied(
+                    "must be member of role \"" + ddl.view().requireRole(role).name() + "\"");
         }
     }
 
@@ -224,7 +214,7 @@ public final class DdlPermissions {
     public void checkNewOwner(int owner, int namespace) {
         if (!user.isSuperuser()) {
             checkMember(owner);
-            checkCreate(role(ddl, owner), namespace);
+            checkCreate(ddl.view().requireRole(owner), namespace);
         }
     }
 

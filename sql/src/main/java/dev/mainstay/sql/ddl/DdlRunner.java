@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.HashMap;
 import java.util.function.ToLongFunction;
@@ -29,9 +29,7 @@ public final class DdlRunner {
             return attempt(context, transaction.tables().isSnapshotReplaceable(), work);
         } catch (CatalogChangedException _) {
             if (runsQuery) {
-                throw new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
-                        "could not serialize access due to concurrent update");
+                throw StatementErrors.concurrentUpdate();
             }
         }
         context.catalog().noteDdlAfterSnapshot(transaction);

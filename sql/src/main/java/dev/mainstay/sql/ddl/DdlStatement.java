@@ -13,6 +13,8 @@ import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Persistence;
@@ -192,11 +194,7 @@ public final class DdlStatement {
     }
 
     public int role(String name) {
-        var role = view().role(name);
-        if (role == null) {
-            throw DdlErrors.noRole(name);
-        }
-        return role.oid();
+        return view().requireRole(name).oid();
     }
 
     public int role(RoleSpec spec) {
@@ -205,7 +203,7 @@ public final class DdlStatement {
             case NAMED -> role(spec.text());
             case CURRENT_ROLE, CURRENT_USER -> owner();
             case SESSION_USER -> role(identity().sessionUser());
-            case PUBLIC -> throw DdlErrors.noRole("public");
+            case PUBLIC -> throw ObjectErrors.noRole("public");
         };
     }
 
@@ -214,11 +212,7 @@ public final class DdlStatement {
         if (name.equals("pg_temp")) {
             return temporaryNamespace();
         }
-        var namespace = view().namespace(name);
-        if (namespace == null) {
-            throw DdlErrors.noSchema(name);
-        }
-        return namespace.oid();
+        return view().requireNamespace(name).oid();
     }
 
     private int temporaryNamespace() {
@@ -240,7 +234,7 @@ public final class DdlStatement {
         var schema = QualifiedName.of(name, view()).schema();
         if (name.relpersistence() == Persistence.TEMPORARY) {
             if (schema != null && !schema.startsWith("pg_temp")) {
-                throw DdlErrors.invalidTable(
+                throw SqlErrors.invalidTable(
                         "cannot create temporary relation in non-temporary schema");
             }
             identity().checkNotRestricted("create temporary table");
@@ -274,9 +268,7 @@ public final class DdlStatement {
     public void checkCreatable(int namespace, String name) {
         if (namespace == BuiltInObjects.PG_CATALOG || namespace == BuiltInObjects.HA) {
             var schema = namespace == BuiltInObjects.HA ? "ha" : "pg_catalog";
-            throw new SqlException(
-                            SqlState.INSUFFICIENT_PRIVILEGE,
-                            "permission denied to create \"" + schema + "." + name + "\"")
+            throw SqlErrors.denied("permission denied to create \"" + schema + "." + name + "\"")
                     .withDetail("System catalog modifications are currently disallowed.");
         }
     }
@@ -352,9 +344,9 @@ public final class DdlStatement {
         var found = find(schema, name.relname());
         if (found == null) {
             if (schema != null && view().namespace(schema) == null) {
-                throw DdlErrors.noSchema(schema);
+                throw ObjectErrors.noSchema(schema);
             }
-            throw DdlErrors.noRelation(name.text());
+            throw ObjectErrors.noRelation(name.text());
         }
         return found;
     }
@@ -427,10 +419,8 @@ public final class DdlStatement {
     }
 
     public void checkChangeable(int oid, String name) {
-        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied: \"" + name + "\" is a system catalog");
+        if (CatalogKeys.isBuiltIn(oid)) {
+            throw ObjectErrors.isSystemCatalog(name);
         }
     }
 }

@@ -3,8 +3,9 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -46,8 +47,7 @@ public final class DefinitionOptions {
     private DefElem.@Nullable Value value(String name) {
         var option = options.get(name);
         if (option != null && option.arg() == null) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, option.defname() + " requires a parameter");
+            throw StatementErrors.needsParameter(option.defname());
         }
         return option == null ? null : option.arg();
     }
@@ -82,9 +82,7 @@ public final class DefinitionOptions {
         return switch (Objects.requireNonNullElse(option.text(), "on").toLowerCase(Locale.ROOT)) {
             case "on", "true", "1" -> true;
             case "off", "false", "0" -> false;
-            default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR, name + " requires a Boolean value");
+            default -> throw StatementErrors.needsBoolean(name);
         };
     }
 
@@ -94,7 +92,7 @@ public final class DefinitionOptions {
             return number;
         }
         if (value != null) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, name + " requires an integer value");
+            throw SqlErrors.syntax(name + " requires an integer value");
         }
         return 0;
     }

@@ -42,7 +42,7 @@ public final class MissingValues {
     /// value. A concurrent rename of a label then conflicts with this transaction, whichever
     /// commits first.
     public static void touchEnums(DdlStatement ddl, Column column) {
-        if (Integer.compareUnsigned(column.type(), CatalogKeys.FIRST_OID) < 0) {
+        if (CatalogKeys.isBuiltIn(column.type())) {
             return;
         }
         var enums = new TreeMap<Integer, UserType>();

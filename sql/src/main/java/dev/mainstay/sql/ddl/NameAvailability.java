@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 
@@ -24,7 +24,7 @@ public final class NameAvailability {
             return false;
         }
         if (!ifNotExists) {
-            throw DdlErrors.relationExists(name);
+            throw ObjectErrors.relationExists(name);
         }
         ddl.notice(SqlState.DUPLICATE_TABLE, "relation \"" + name + "\" already exists, skipping");
         return true;
@@ -35,8 +35,7 @@ public final class NameAvailability {
         var type = ddl.view().type(namespace, name);
         if ((type != null && !type.isArray())
                 || ddl.editor.isTaken(CatalogPrefix.TYPE, namespace, name)) {
-            throw new SqlException(
-                            SqlState.DUPLICATE_OBJECT, "type \"" + name + "\" already exists")
+            throw ObjectErrors.typeExists(name)
                     .withHint(
                             "A relation has an associated type of the same name, so you must use a"
                                     + " name that doesn't conflict with any existing type.");

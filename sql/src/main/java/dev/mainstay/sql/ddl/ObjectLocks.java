@@ -181,7 +181,7 @@ public final class ObjectLocks {
         for (var reference : QueryReferences.of(query, editor.view())) {
             int oid = reference.object();
             if (reference.catalog() == BuiltInObjects.CLASS_RELATION
-                    && Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0) {
+                    && CatalogKeys.isUserDefined(oid)) {
                 var _ = transaction.tables().lockForReading(oid);
             }
         }

@@ -201,7 +201,8 @@ public final class ObjectReferences {
         }
         var object = container(kind, oid);
         if (object == null
-                && (isUsers(oid) || (kind == BuiltInObjects.CLASS_NAMESPACE && oid != 0))) {
+                && (CatalogKeys.isUserDefined(oid)
+                        || (kind == BuiltInObjects.CLASS_NAMESPACE && oid != 0))) {
             missing.add(new ObjectAddress(kind, oid, 0));
         }
         if (object != null && found.put(object.key(), object) == null) {
@@ -233,7 +234,7 @@ public final class ObjectReferences {
         if (ExtensionMembers.find(oid) != null) {
             return ExtensionMembers.owner(oid, catalog);
         }
-        if (!isUsers(oid)) {
+        if (!CatalogKeys.isUserDefined(oid)) {
             return null;
         }
         return switch (kind) {
@@ -279,9 +280,5 @@ public final class ObjectReferences {
             }
         }
         return null;
-    }
-
-    private static boolean isUsers(int oid) {
-        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0;
     }
 }

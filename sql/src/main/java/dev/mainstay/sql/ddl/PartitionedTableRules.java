@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 
 /// The indexes and constraints that a partitioned table cannot have.
@@ -29,7 +29,7 @@ public final class PartitionedTableRules {
         }
         for (var constraint : table.constraints()) {
             if (constraint.kind() == ConstraintKind.CHECK && constraint.isNoInherit()) {
-                throw DdlErrors.invalidTable(
+                throw SqlErrors.invalidTable(
                         "cannot add NO INHERIT constraint to partitioned table \""
                                 + table.name()
                                 + "\"");
@@ -40,8 +40,7 @@ public final class PartitionedTableRules {
     private static void checkCovered(Relation table, Index index, Part part) {
         var kind = index.isPrimary() ? "PRIMARY KEY" : "UNIQUE";
         if (part.column() == 0) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "unsupported %s constraint with partition key definition"
                                     .formatted(kind))
                     .withDetail(
@@ -52,8 +51,7 @@ public final class PartitionedTableRules {
         if (index.parts().stream()
                 .noneMatch(own ->
                         own.column() == part.column() && own.collation() == part.collation())) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "unique constraint on partitioned table must include all partitioning"
                                     + " columns")
                     .withDetail(
@@ -66,8 +64,7 @@ public final class PartitionedTableRules {
     }
 
     public static SqlException noExclusion() {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                 "exclusion constraints are not supported on partitioned tables");
     }
 }

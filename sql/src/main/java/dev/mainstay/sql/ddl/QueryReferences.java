@@ -56,14 +56,14 @@ public final class QueryReferences {
         for (var entry : query.range) {
             switch (entry) {
                 case RangeEntry.Table table -> {
-                    if (isUsers(table.relation()) && table.isInFrom()) {
+                    if (CatalogKeys.isUserDefined(table.relation()) && table.isInFrom()) {
                         add(BuiltInObjects.CLASS_RELATION, table.relation(), 0);
                     }
                 }
                 case RangeEntry.Subquery subquery -> {
                     if (subquery.view() == 0) {
                         visit(subquery.query());
-                    } else if (isUsers(subquery.view())) {
+                    } else if (CatalogKeys.isUserDefined(subquery.view())) {
                         add(BuiltInObjects.CLASS_RELATION, subquery.view(), 0);
                     }
                 }
@@ -118,7 +118,8 @@ public final class QueryReferences {
     private static List<ObjectAddress> routines(Expr part) {
         return switch (part) {
             case Expr.Const constant
-                    when constant.value() instanceof Long oid && isUsers(oid.intValue()) -> {
+                    when constant.value() instanceof Long oid
+                            && CatalogKeys.isUserDefined(oid.intValue()) -> {
                 var kind = TextSearchObject.Kind.ofType(constant.type());
                 yield kind == null
                         ? List.of()
@@ -138,7 +139,7 @@ public final class QueryReferences {
     }
 
     public static List<ObjectAddress> procedure(int oid) {
-        return isUsers(oid) || ExtensionMembers.find(oid) != null
+        return CatalogKeys.isUserDefined(oid) || ExtensionMembers.find(oid) != null
                 ? List.of(new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, oid, 0))
                 : List.of();
     }
@@ -146,13 +147,9 @@ public final class QueryReferences {
     public static List<ObjectAddress> operators(List<Integer> oids) {
         return oids.stream()
                 .map(CollatedOperators::plain)
-                .filter(QueryReferences::isUsers)
+                .filter(CatalogKeys::isUserDefined)
                 .map(oid -> new ObjectAddress(BuiltInObjects.CLASS_OPERATOR, oid, 0))
                 .toList();
-    }
-
-    private static boolean isUsers(int oid) {
-        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0;
     }
 
     private void visit(Expr expression) {
@@ -162,7 +159,7 @@ public final class QueryReferences {
                     switch (part) {
                         case Expr.Var column -> column(column);
                         // The SQL contains the field's name, so a rename must find this query.
-                        case Expr.Field field when isUsers(field.row().type()) ->
+                        case Expr.Field field when CatalogKeys.isUserDefined(field.row().type()) ->
                                 add(BuiltInObjects.CLASS_TYPE, field.row().type(), 0);
                         case Expr.SubLink subLink -> visit(subLink.query());
                         case Expr.Const constant
@@ -173,7 +170,7 @@ public final class QueryReferences {
                         default -> {}
                     }
                     called(part, catalog).forEach(used -> add(used.catalog(), used.object(), 0));
-                    if (isUsers(part.type()) && !(part instanceof Expr.Var)) {
+                    if (CatalogKeys.isUserDefined(part.type()) && !(part instanceof Expr.Var)) {
                         add(BuiltInObjects.CLASS_TYPE, part.type(), 0);
                     }
                     return false;
@@ -208,10 +205,10 @@ public final class QueryReferences {
             return;
         }
         switch (query.range.get(column.entry() - 1)) {
-            case RangeEntry.Table table when isUsers(table.relation()) -> {
+            case RangeEntry.Table table when CatalogKeys.isUserDefined(table.relation()) -> {
                 add(BuiltInObjects.CLASS_RELATION, table.relation(), column.attribute());
             }
-            case RangeEntry.Subquery view when isUsers(view.view()) -> {
+            case RangeEntry.Subquery view when CatalogKeys.isUserDefined(view.view()) -> {
                 add(BuiltInObjects.CLASS_RELATION, view.view(), column.attribute());
             }
             case RangeEntry.Join join ->
@@ -226,7 +223,9 @@ public final class QueryReferences {
         int at = slot;
         for (int i = 0; i < entry.calls().size() && at >= 0; i++) {
             var relation = catalog.relationOfType(entry.calls().get(i).type());
-            if (at < entry.widths().get(i) && relation != null && isUsers(relation.oid())) {
+            if (at < entry.widths().get(i)
+                    && relation != null
+                    && CatalogKeys.isUserDefined(relation.oid())) {
                 add(BuiltInObjects.CLASS_RELATION, relation.oid(), at + 1);
             }
             at -= entry.widths().get(i);

@@ -13,8 +13,7 @@ import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.TableFlags;
 import dev.mainstay.sql.catalog.Trigger;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -192,14 +191,11 @@ public final class RelationDraft {
                         .filter(one -> one.name().equals(index))
                         .findFirst()
                         .orElseThrow(() ->
-                                new SqlException(
-                                        SqlState.UNDEFINED_OBJECT,
+                                SqlErrors.undefinedObject(
                                         "index \"%s\" for table \"%s\" does not exist"
                                                 .formatted(index, name)));
         if (found.predicate() != null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "cannot cluster on partial index \"" + index + "\"");
+            throw SqlErrors.notSupported("cannot cluster on partial index \"" + index + "\"");
         }
         flags = flags.withClusteredIndex(found.oid());
     }

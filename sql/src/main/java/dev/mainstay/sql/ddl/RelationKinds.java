@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.kind.RelationKind;
 
 /// Checks that a relation is of the kind that a statement names.
@@ -23,7 +24,7 @@ public final class RelationKinds {
 
     public static void check(DdlStatement.Resolved found, ObjectType type) {
         if (!is(found.kind(), type)) {
-            throw DdlErrors.wrongKind(found.name(), article(type));
+            throw ObjectErrors.wrongKind(found.name(), article(type));
         }
     }
 

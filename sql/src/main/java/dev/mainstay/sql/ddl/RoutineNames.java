@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -59,8 +60,7 @@ public final class RoutineNames {
                         || (type == ObjectType.AGGREGATE
                                 && routine.kind() != RoutineKind.AGGREGATE);
         if (isWrong) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "%s%s is not %s %s"
                             .formatted(
                                     type == ObjectType.AGGREGATE ? "function " : "",
@@ -139,12 +139,9 @@ public final class RoutineNames {
                 .anyMatch(known ->
                         ddl.view().routine(known.oid()) == null
                                 && (types == null || types.equals(known.argumentTypes())))) {
-            return new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "must be owner of function " + object.names().getLast());
+            return SqlErrors.denied("must be owner of function " + object.names().getLast());
         }
-        return new SqlException(
-                SqlState.UNDEFINED_FUNCTION,
+        return SqlErrors.undefinedFunction(
                 types == null
                         ? "could not find a " + kind(type) + " named \"" + name + "\""
                         : "%s %s%s does not exist"

@@ -3,8 +3,8 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
@@ -89,8 +89,7 @@ public final class RowTypeUsers {
 
     private static SqlException refusal(RelationDraft relation, String column) {
         boolean isType = relation.kind == RelationKind.COMPOSITE_TYPE;
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                 "cannot alter %s \"%s\" because column \"%s\" uses %s"
                         .formatted(
                                 isType ? "type" : "table",

@@ -9,12 +9,12 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.PolymorphicTypes;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.routine.RoutineExecutor;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +42,8 @@ public final class StandardBody {
     }
 
     public String text(List<Statement> body) {
-        if (routine.inputTypes().stream().anyMatch(PolymorphicTypes::isPolymorphic)) {
-            throw new SqlException(
-                    SqlState.INVALID_FUNCTION_DEFINITION,
+        if (routine.inputTypes().stream().anyMatch(Oids::isPolymorphic)) {
+            throw SqlErrors.invalidFunction(
                     "SQL function with unquoted function body cannot have polymorphic arguments");
         }
         var deparser = Deparser.forStorage(ddl.view());
@@ -73,9 +72,7 @@ public final class StandardBody {
     }
 
     private static SqlException notYet(String what) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                what + " is not yet supported in unquoted SQL function body");
+        return SqlErrors.notSupported(what + " is not yet supported in unquoted SQL function body");
     }
 
     public static boolean isReturn(Routine routine) {

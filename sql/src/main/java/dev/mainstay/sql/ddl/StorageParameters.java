@@ -1,8 +1,8 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.HashSet;
@@ -85,12 +85,13 @@ public enum StorageParameters {
             changed.remove(name);
             if (isReset) {
                 if (option.arg() != null) {
-                    throw DdlErrors.syntax("RESET must not include values for parameters");
+                    throw SqlErrors.syntax("RESET must not include values for parameters");
                 }
                 continue;
             }
             if (prefix != null && !(this == TABLE && prefix.equals("toast"))) {
-                throw invalid("unrecognized parameter namespace \"" + prefix + "\"");
+                throw SqlErrors.invalidParameter(
+                        "unrecognized parameter namespace \"" + prefix + "\"");
             }
             if (!seen.add(name)) {
                 throw repeated(option.defname());
@@ -105,7 +106,7 @@ public enum StorageParameters {
     }
 
     public static SqlException repeated(String name) {
-        return invalid("parameter \"" + name + "\" specified more than once");
+        return SqlErrors.invalidParameter("parameter \"" + name + "\" specified more than once");
     }
 
     private static String text(DefElem option) {
@@ -119,15 +120,15 @@ public enum StorageParameters {
             return false;
         }
         if (TRUE.matcher(text(option)).matches()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
+            throw SqlErrors.notSupported("tables declared WITH OIDS are not supported");
         }
         return FALSE.matcher(text(option)).matches();
     }
 
     private void check(String name, String value) {
         switch (valuesOf(name)) {
-            case null -> throw invalid("unrecognized parameter \"" + name + "\"");
+            case null ->
+                    throw SqlErrors.invalidParameter("unrecognized parameter \"" + name + "\"");
             case BooleanValue _ -> {
                 if (!TRUE.matcher(value).matches() && !FALSE.matcher(value).matches()) {
                     throw wrong("boolean", name, value);
@@ -255,15 +256,13 @@ public enum StorageParameters {
     }
 
     private static SqlException wrong(String type, String name, String value) {
-        return invalid("invalid value for %s option \"%s\": %s".formatted(type, name, value));
+        return SqlErrors.invalidParameter(
+                "invalid value for %s option \"%s\": %s".formatted(type, name, value));
     }
 
     private static SqlException outside(String name, String value, String min, String max) {
-        return invalid("value %s out of bounds for option \"%s\"".formatted(value, name))
+        return SqlErrors.invalidParameter(
+                        "value %s out of bounds for option \"%s\"".formatted(value, name))
                 .withDetail("Valid values are between \"%s\" and \"%s\".".formatted(min, max));
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 }

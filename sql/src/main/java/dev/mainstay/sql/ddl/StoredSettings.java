@@ -2,8 +2,8 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.setting.SettingList;
 import java.util.ArrayList;
 
@@ -16,14 +16,12 @@ public final class StoredSettings {
     public static String value(VariableSetStmt set) {
         var name = String.valueOf(set.name());
         if (SettingList.find(name) == null && name.indexOf('.') < 0) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "unrecognized configuration parameter \"" + name + "\"");
+            throw ObjectErrors.noSetting(name);
         }
         var texts = new ArrayList<String>();
         for (var argument : set.args()) {
             if (!(argument instanceof AConst constant)) {
-                throw DdlErrors.invalidParameter("invalid value for parameter \"" + name + "\"");
+                throw SqlErrors.invalidParameter("invalid value for parameter \"" + name + "\"");
             }
             texts.add(constant.val().text());
         }

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
@@ -87,7 +88,7 @@ public final class StoredSqlWriter {
                         for (var used : QueryReferences.called(part, catalog)) {
                             found.add(new Reference(dependent, used.catalog(), used.object(), 0));
                         }
-                        if (Integer.compareUnsigned(part.type(), CatalogKeys.FIRST_OID) >= 0) {
+                        if (CatalogKeys.isUserDefined(part.type())) {
                             found.add(
                                     new Reference(
                                             dependent, BuiltInObjects.CLASS_TYPE, part.type(), 0));
@@ -139,8 +140,7 @@ public final class StoredSqlWriter {
                 throw e;
             }
             int actual = analyze(written, relation, kind, 0, -1).type();
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "column \"%s\" is of type %s but default expression is of type %s"
                                     .formatted(
                                             column.name(),
@@ -165,8 +165,7 @@ public final class StoredSqlWriter {
     }
 
     private SqlException notBoolean(Expr expression, DdlExpressionKind kind) {
-        return new SqlException(
-                SqlState.DATATYPE_MISMATCH,
+        return SqlErrors.typeMismatch(
                 "argument of %s must be type boolean, not type %s"
                         .formatted(
                                 switch (kind) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.Set;
@@ -26,17 +27,13 @@ public final class SystemColumnNames {
 
     public static void checkNoIndex(String name) {
         if (SYSTEM.contains(name)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "index creation on system columns is not supported");
+            throw SqlErrors.notSupported("index creation on system columns is not supported");
         }
     }
 
     public static void checkNotSystem(String action, String name) {
         if (SYSTEM.contains(name)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "cannot " + action + " system column \"" + name + "\"");
+            throw SqlErrors.notSupported("cannot " + action + " system column \"" + name + "\"");
         }
     }
 }

@@ -6,7 +6,7 @@
 /// A statement runs on its session's thread and takes PostgreSQL's lock on each table that it
 /// changes. If the table changed during the wait, the statement restarts.
 ///
-/// - A running statement: [DdlRunner], [DdlContext], [DdlStatement], [DdlErrors], [ObjectLocks],
+/// - A running statement: [DdlRunner], [DdlContext], [DdlStatement], [ObjectLocks],
 ///   [ObjectReferences], [TemporaryObjects].
 /// - Privileges: [DdlPermissions], [GrantList], [OwnerGrants].
 /// - Changing descriptors: [RelationDraft], [IndexStorage].

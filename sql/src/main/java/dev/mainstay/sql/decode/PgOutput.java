@@ -7,8 +7,10 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublishedTable;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.LargeValue;
@@ -83,7 +85,7 @@ final class PgOutput implements OutputPlugin {
         boolean isTwoPhase = false;
         for (var option : options) {
             if (!given.add(option.name())) {
-                throw PluginOption.redundant();
+                throw StatementErrors.conflictingOptions();
             }
             switch (option.name()) {
                 case "proto_version" -> version = version(option.text());
@@ -96,20 +98,16 @@ final class PgOutput implements OutputPlugin {
                     var _ = option.isOn();
                 }
                 default ->
-                        throw new SqlException(
-                                SqlState.INTERNAL_ERROR,
-                                "unrecognized pgoutput option: " + option.name());
+                        throw SqlErrors.internal("unrecognized pgoutput option: " + option.name());
             }
         }
         if (version > VERSION_MAX || version < 1) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "client sent proto_version=%d but we only support protocol %s"
                             .formatted(version, version < 1 ? "1 or higher" : "3 or lower"));
         }
         if (publications.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE, "publication_names parameter missing");
+            throw SqlErrors.invalidParameter("publication_names parameter missing");
         }
         checkVersion(version, isStreaming ? 2 : 1, "streaming");
         checkVersion(version, isTwoPhase ? 3 : 1, "two-phase commit");
@@ -117,15 +115,14 @@ final class PgOutput implements OutputPlugin {
 
     private static long version(String text) {
         if (!text.matches("[0-9]{1,18}")) {
-            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid proto_version");
+            throw SqlErrors.invalidParameter("invalid proto_version");
         }
         return Long.parseLong(text);
     }
 
     private static void checkVersion(long version, int least, String feature) {
         if (version < least) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "requested proto_version=%d does not support %s, need %d or higher"
                             .formatted(version, feature, least));
         }

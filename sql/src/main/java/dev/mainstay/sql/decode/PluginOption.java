@@ -1,7 +1,6 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,20 +14,14 @@ public record PluginOption(String name, @Nullable String value) {
         return switch (value == null ? "on" : value.toLowerCase(Locale.ROOT)) {
             case "true", "on" -> true;
             case "false", "off" -> false;
-            default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR, name + " requires a Boolean value");
+            default -> throw StatementErrors.needsBoolean(name);
         };
     }
 
     String text() {
         if (value == null) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, name + " requires a parameter");
+            throw StatementErrors.needsParameter(name);
         }
         return value;
-    }
-
-    static SqlException redundant() {
-        return new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options");
     }
 }

@@ -1,8 +1,9 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.LsnSetting;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -65,8 +66,7 @@ public final class ReplicationParser {
 
     /// Returns the error for any part of the protocol that ships PostgreSQL's files or WAL.
     public static SqlException physicalReplication() {
-        return new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED, "physical replication is not supported")
+        return SqlErrors.notSupported("physical replication is not supported")
                 .withHint(
                         "For logical replication, connect with replication=database. For a standby,"
                                 + " add a member; for a backup, use mainstay backup.");
@@ -102,12 +102,10 @@ public final class ReplicationParser {
                 case "snapshot" -> snapshot = snapshot(option.text());
                 case "reserve_wal" -> reservesWal = option.isOn();
                 case "two_phase" -> isTwoPhase = option.isOn();
-                default ->
-                        throw new SqlException(
-                                SqlState.INTERNAL_ERROR, "unrecognized option: " + option.name());
+                default -> throw SqlErrors.internal("unrecognized option: " + option.name());
             }
             if (!given.add(option.name()) || isLogical == option.name().equals("reserve_wal")) {
-                throw PluginOption.redundant();
+                throw StatementErrors.conflictingOptions();
             }
         }
         return new ReplicationCommand.CreateSlot(
@@ -120,8 +118,7 @@ public final class ReplicationParser {
             case "use" -> ReplicationCommand.Snapshot.USE;
             case "nothing" -> ReplicationCommand.Snapshot.NOTHING;
             default ->
-                    throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+                    throw SqlErrors.invalidParameter(
                             "unrecognized value for CREATE_REPLICATION_SLOT option \"snapshot\": \""
                                     + value
                                     + "\"");
@@ -227,6 +224,6 @@ public final class ReplicationParser {
     }
 
     private static SqlException syntaxError() {
-        return new SqlException(SqlState.SYNTAX_ERROR, "syntax error");
+        return SqlErrors.syntax("syntax error");
     }
 }

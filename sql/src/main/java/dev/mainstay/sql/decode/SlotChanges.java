@@ -2,8 +2,7 @@ package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
@@ -44,8 +43,7 @@ public final class SlotChanges {
         long uptoLsn = Math.min(request.uptoLsn(), source.transactions().store().lsn());
         try (var decoder = new LogicalDecoder(source, slot, 0, options)) {
             if (decoder.isBinary() && !request.isBinary()) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                         "logical decoding output plugin \"%s\" produces binary output, but function \"pg_logical_slot_%s_changes(name,pg_lsn,integer,text[])\" expects textual data"
                                 .formatted(
                                         slot.definition().plugin(),

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.IdentifierQuoting;
@@ -49,8 +49,7 @@ final class TestDecoding implements OutputPlugin {
                     }
                 }
                 default ->
-                        throw new SqlException(
-                                SqlState.INVALID_PARAMETER_VALUE,
+                        throw SqlErrors.invalidParameter(
                                 "option \"%s\" = \"%s\" is unknown"
                                         .formatted(
                                                 option.name(),
@@ -66,8 +65,7 @@ final class TestDecoding implements OutputPlugin {
                     || (Boolean)
                             Types.get(Oids.BOOL).codec().parse(option.value(), -1, Formats.DEFAULT);
         } catch (SqlException _) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "could not parse value \"%s\" for parameter \"%s\""
                             .formatted(option.value(), option.name()));
         }

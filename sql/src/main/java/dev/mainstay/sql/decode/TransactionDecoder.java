@@ -17,6 +17,7 @@ import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.LsnText;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -162,7 +163,7 @@ final class TransactionDecoder implements HistoryReader.Visitor, AutoCloseable {
         if (version == null) {
             throw new SqlException(
                     SqlState.SNAPSHOT_TOO_OLD,
-                    "changes at " + HistoryReader.shown(commit.lsn()) + " are no longer kept");
+                    "changes at " + LsnText.of(commit.lsn()) + " are no longer kept");
         }
         return version.value();
     }

@@ -2,8 +2,7 @@ package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.statemachine.feed.Feed;
@@ -185,8 +184,7 @@ public final class WalSender {
                 takeStatus(ByteBuffer.wrap(message).position(1));
             } else if (type != 'h') {
                 // Hot standby feedback, 'h', means nothing for a logical slot.
-                throw new SqlException(
-                        SqlState.PROTOCOL_VIOLATION,
+                throw SqlErrors.protocolViolation(
                         type == 'r'
                                 ? "insufficient data left in message"
                                 : "unexpected message type \"%c\""

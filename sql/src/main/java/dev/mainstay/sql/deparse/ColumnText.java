@@ -1,7 +1,6 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
@@ -44,8 +43,7 @@ final class ColumnText {
         var name = column > 0 ? level.columns().of(entry, column) : systemColumn(column);
         if (name == null && column > 0) {
             // Earlier releases did not record that a view uses a column of a function's result.
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                     "cannot drop column %s because other objects depend on it"
                             .formatted(range.columns().get(column - 1)));
         }

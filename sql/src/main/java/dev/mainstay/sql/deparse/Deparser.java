@@ -3,8 +3,7 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
@@ -120,7 +119,7 @@ public final class Deparser {
         try {
             return work.get();
         } catch (StackOverflowError e) {
-            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+            throw StatementErrors.tooDeep();
         }
     }
 }

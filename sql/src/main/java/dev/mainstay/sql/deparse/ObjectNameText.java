@@ -42,34 +42,14 @@ public final class ObjectNameText {
                 : qualified(
                         table.namespace(),
                         index.name(),
-                        isVisible(table.namespace(), index.name()));
+                        catalog.isVisible(table.namespace(), index.name()));
     }
 
     public String relation(Relation relation) {
         return qualified(
                 relation.namespace(),
                 relation.name(),
-                isVisible(relation.namespace(), relation.name()));
-    }
-
-    /// Returns true if the search path finds this relation or index by its unqualified name.
-    public boolean isVisible(int namespace, String name) {
-        for (int searched : catalog.searchPath()) {
-            if (catalog.relation(searched, name) != null
-                    || catalog.tableOfIndex(searched, name) != null) {
-                return searched == namespace;
-            }
-        }
-        return false;
-    }
-
-    public boolean isVisible(PgType type) {
-        for (int searched : catalog.searchPath()) {
-            if (catalog.type(searched, type.name()) != null) {
-                return searched == type.namespace();
-            }
-        }
-        return false;
+                catalog.isVisible(relation.namespace(), relation.name()));
     }
 
     /// Returns an operator as an expression writes it: `+` or `OPERATOR(public.+)`.
@@ -135,7 +115,7 @@ public final class ObjectNameText {
         }
         return type.namespace() == PG_CATALOG
                 ? TypeNames.format(type, typmod)
-                : qualified(type.namespace(), type.name(), isVisible(type));
+                : qualified(type.namespace(), type.name(), catalog.isVisible(type));
     }
 
     private @Nullable PgType element(PgType type) {

@@ -2,8 +2,8 @@ package dev.mainstay.sql.execute;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.TriggerCalls;
@@ -163,8 +163,7 @@ public final class Execution implements AutoCloseable {
             type = catalog().type(oid);
         }
         if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
+            throw ObjectErrors.noTypeWithOid(oid);
         }
         return type;
     }
@@ -172,8 +171,7 @@ public final class Execution implements AutoCloseable {
     /// Returns the value of `$number`, counted from 1.
     public @Nullable Object argument(int number) {
         if (number > arguments.length) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + number);
+            throw StatementErrors.noParameter(number);
         }
         return arguments[number - 1];
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.PgArray;
@@ -171,9 +171,7 @@ public final class CollatedFunctions {
                             case "ILIKE" -> what;
                             default -> "string comparison";
                         });
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "nondeterministic collations are not supported for " + what);
+        return SqlErrors.notSupported("nondeterministic collations are not supported for " + what);
     }
 
     private static void addCaseConversions() {

@@ -2,8 +2,7 @@ package dev.mainstay.sql.function;
 
 import static dev.mainstay.sql.function.StrictArguments.float8;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.PgArray;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +24,7 @@ final class GeneralFunctions {
     private static String seed(CallSite call, @Nullable Object value) {
         double seed = float8(value);
         if (!(seed >= -1 && seed <= 1)) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "setseed parameter %s is out of allowed range [-1,1]"
                             .formatted(call.format(call.argumentType(0), seed)));
         }

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -86,9 +86,7 @@ final class IdentifierSplitter {
 
     private SqlException invalid(@Nullable String detail) {
         var error =
-                new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
-                        "string is not a valid identifier: \"" + name + "\"");
+                SqlErrors.invalidParameter("string is not a valid identifier: \"" + name + "\"");
         return detail == null ? error : error.withDetail(detail);
     }
 }

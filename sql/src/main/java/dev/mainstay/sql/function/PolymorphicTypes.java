@@ -2,8 +2,8 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.RangeTypes;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -40,10 +40,6 @@ public final class PolymorphicTypes {
 
     private PolymorphicTypes() {}
 
-    public static boolean isPolymorphic(int type) {
-        return areRelated(type, type);
-    }
-
     /// Returns whether both types are polymorphic, and of the same family.
     public static boolean areRelated(int a, int b) {
         return FAMILIES.stream().anyMatch(family -> family.contains(a) && family.contains(b));
@@ -76,9 +72,7 @@ public final class PolymorphicTypes {
             }
         }
         if (element == null) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "cannot determine element type of \"anyarray\" argument");
+            throw SqlErrors.typeMismatch("cannot determine element type of \"anyarray\" argument");
         }
         return switch (family.indexOf(wanted)) {
             case ARRAY -> arrayOf(element);
@@ -91,9 +85,7 @@ public final class PolymorphicTypes {
 
     private static int arrayOf(PgType element) {
         if (element.array() == 0) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "could not find array type for data type " + TypeNames.format(element));
+            throw ObjectErrors.noArrayType(TypeNames.format(element));
         }
         return element.array();
     }

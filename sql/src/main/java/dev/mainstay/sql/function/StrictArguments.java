@@ -61,4 +61,9 @@ public final class StrictArguments {
     public static PgRecord row(@Nullable Object value) {
         return (PgRecord) Objects.requireNonNull(value);
     }
+
+    /// Reads a float4 or float8.
+    public static double real(@Nullable Object value) {
+        return ((Number) Objects.requireNonNull(value)).doubleValue();
+    }
 }

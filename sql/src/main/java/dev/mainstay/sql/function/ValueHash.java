@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.EnumValue;
@@ -69,8 +68,7 @@ record ValueHash(@Nullable Long seed) {
             case Interval interval -> int8(length(interval));
             case Json json when seed == null -> JsonHash.of(json);
             default ->
-                    throw new SqlException(
-                            SqlState.UNDEFINED_FUNCTION,
+                    throw SqlErrors.undefinedFunction(
                             "could not identify a hash function for type "
                                     + TypeNames.format(type));
         };

@@ -12,11 +12,10 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.support.MessageDigests;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -188,16 +187,10 @@ public final class ExclusionLocks {
     private static void addBits(long group, byte[] key, List<Lock> to) {
         var bits = key;
         if (key.length > EXACT_BYTES) {
-            try {
-                bits =
-                        TokenBytes.concat(
-                                Arrays.copyOf(key, EXACT_BYTES),
-                                Arrays.copyOf(
-                                        MessageDigest.getInstance("SHA-256").digest(key),
-                                        DIGEST_BYTES));
-            } catch (NoSuchAlgorithmException e) {
-                throw new AssertionError(e);
-            }
+            bits =
+                    TokenBytes.concat(
+                            Arrays.copyOf(key, EXACT_BYTES),
+                            Arrays.copyOf(MessageDigests.sha256().digest(key), DIGEST_BYTES));
         }
         for (int i = 0; i < bits.length * Byte.SIZE; i++) {
             boolean isSet = ((bits[i / Byte.SIZE] >> (i % Byte.SIZE)) & 1) != 0;

@@ -2,8 +2,8 @@ package dev.mainstay.sql.largeobject;
 
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -39,7 +39,7 @@ public record LargeObject(int oid, int owner, long size, @Nullable List<Grant> a
     }
 
     static SqlException missing(int oid) {
-        return new SqlException(SqlState.UNDEFINED_OBJECT, describe(oid) + " does not exist");
+        return SqlErrors.undefinedObject(describe(oid) + " does not exist");
     }
 
     /// Returns the stored form, which is part of the disk format.

@@ -2,8 +2,8 @@ package dev.mainstay.sql.largeobject;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
@@ -61,7 +61,6 @@ public final class LargeObjectAccess {
     }
 
     private SqlException denied(String words) {
-        return new SqlException(
-                SqlState.INSUFFICIENT_PRIVILEGE, words + LargeObject.describe(object.oid()));
+        return SqlErrors.denied(words + LargeObject.describe(object.oid()));
     }
 }

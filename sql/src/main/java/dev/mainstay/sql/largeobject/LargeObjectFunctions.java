@@ -1,11 +1,13 @@
 package dev.mainstay.sql.largeobject;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.txn.LargeObjectDescriptors;
 import dev.mainstay.sql.txn.LargeObjectDescriptors.Descriptor;
@@ -44,8 +46,18 @@ public final class LargeObjectFunctions {
                 .one("be_lo_get", (call, oid) -> of(call).get(int4(oid), 0, Long.MAX_VALUE))
                 .many(
                         "be_lo_get_fragment",
-                        (call, a) -> of(call).get(int4(a[0]), int8(a[1]), int8(a[2])))
-                .many("be_lo_put", (call, a) -> of(call).put(int4(a[0]), int8(a[1]), bytes(a[2])))
+                        (call, a) ->
+                                of(call).get(
+                                                int4(a[0]),
+                                                StrictArguments.integer(a[1]),
+                                                StrictArguments.integer(a[2])))
+                .many(
+                        "be_lo_put",
+                        (call, a) ->
+                                of(call).put(
+                                                int4(a[0]),
+                                                StrictArguments.integer(a[1]),
+                                                bytes(a[2])))
                 .two("be_lo_open", (call, oid, mode) -> of(call).open(int4(oid), int4(mode)))
                 .one("be_lo_close", (call, fd) -> of(call).close(int4(fd)))
                 .two("be_loread", (call, fd, length) -> of(call).read(int4(fd), int4(length)))
@@ -54,18 +66,29 @@ public final class LargeObjectFunctions {
                         "be_lo_lseek",
                         (call, a) ->
                                 narrow(
-                                        of(call).seek(int4(a[0]), int8(a[1]), int4(a[2])),
+                                        of(call).seek(
+                                                        int4(a[0]),
+                                                        StrictArguments.integer(a[1]),
+                                                        int4(a[2])),
                                         "lo_lseek",
                                         a[0]))
                 .many(
                         "be_lo_lseek64",
-                        (call, a) -> of(call).seek(int4(a[0]), int8(a[1]), int4(a[2])))
+                        (call, a) ->
+                                of(call).seek(
+                                                int4(a[0]),
+                                                StrictArguments.integer(a[1]),
+                                                int4(a[2])))
                 .one("be_lo_tell", (call, fd) -> narrow(of(call).tell(int4(fd)), "lo_tell", fd))
                 .one("be_lo_tell64", (call, fd) -> of(call).tell(int4(fd)))
-                .two("be_lo_truncate", (call, fd, size) -> of(call).truncate(int4(fd), int8(size)))
+                .two(
+                        "be_lo_truncate",
+                        (call, fd, size) ->
+                                of(call).truncate(int4(fd), StrictArguments.integer(size)))
                 .two(
                         "be_lo_truncate64",
-                        (call, fd, size) -> of(call).truncate(int4(fd), int8(size)));
+                        (call, fd, size) ->
+                                of(call).truncate(int4(fd), StrictArguments.integer(size)));
     }
 
     private static LargeObjectFunctions of(CallSite call) {
@@ -73,11 +96,7 @@ public final class LargeObjectFunctions {
     }
 
     private static int int4(@Nullable Object value) {
-        return (int) int8(value);
-    }
-
-    private static long int8(@Nullable Object value) {
-        return ((Number) Objects.requireNonNull(value)).longValue();
+        return (int) StrictArguments.integer(value);
     }
 
     private static byte[] bytes(@Nullable Object value) {
@@ -86,8 +105,7 @@ public final class LargeObjectFunctions {
 
     private static int narrow(long position, String function, @Nullable Object descriptor) {
         if (position > Integer.MAX_VALUE) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+            throw SqlErrors.numberOutOfRange(
                     function + " result out of range for large-object descriptor " + descriptor);
         }
         return (int) position;
@@ -141,7 +159,7 @@ public final class LargeObjectFunctions {
 
     private Bytes get(int oid, long position, long length) {
         if (length < 0) {
-            throw invalid("requested length cannot be negative");
+            throw SqlErrors.invalidParameter("requested length cannot be negative");
         }
         var reader = LargeObjectReader.ofStatement(env);
         new LargeObjectAccess(env, reader.get(oid)).check(AclPrivilege.SELECT);
@@ -164,7 +182,7 @@ public final class LargeObjectFunctions {
     /// A descriptor that may write sees the newest state, and any other the opening statement's.
     private int open(int oid, int mode) {
         if ((mode & (INV_READ | INV_WRITE)) == 0) {
-            throw invalid("invalid flags for opening a large object: " + mode);
+            throw SqlErrors.invalidParameter("invalid flags for opening a large object: " + mode);
         }
         boolean isWritable = (mode & INV_WRITE) != 0;
         long past = env.catalog().pastRevision();
@@ -202,8 +220,7 @@ public final class LargeObjectFunctions {
     private Descriptor writable(int number) {
         var open = descriptors.get(number);
         if (!open.isWritable) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                     "large object descriptor " + number + " was not opened for writing");
         }
         return open;
@@ -233,7 +250,8 @@ public final class LargeObjectFunctions {
                     case 0 -> 0;
                     case 1 -> open.position;
                     case 2 -> reader(open).size(open.oid);
-                    default -> throw invalid("invalid whence setting: " + whence);
+                    default ->
+                            throw SqlErrors.invalidParameter("invalid whence setting: " + whence);
                 };
         open.position = checked(start + offset);
         return open.position;
@@ -241,12 +259,8 @@ public final class LargeObjectFunctions {
 
     private static long checked(long position) {
         if (position < 0 || position > LargeObjectWriter.BYTES_MAX) {
-            throw invalid("invalid large object seek target: " + position);
+            throw SqlErrors.invalidParameter("invalid large object seek target: " + position);
         }
         return position;
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 }

@@ -7,8 +7,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.largeobject.LargeObjectKeys.Kind;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
@@ -116,8 +115,7 @@ public final class LargeObjectWriter {
             return;
         }
         if (position + bytes.length > BYTES_MAX) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "invalid large object write request size: " + bytes.length);
         }
         var object = lock(oid);
@@ -149,9 +147,7 @@ public final class LargeObjectWriter {
     /// object ends is stored even if it is empty.
     void truncate(int oid, long size) {
         if (size < 0 || size > BYTES_MAX) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "invalid large object truncation target: " + size);
+            throw SqlErrors.invalidParameter("invalid large object truncation target: " + size);
         }
         var object = lock(oid);
         long last = size / PAGE_BYTES;

@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
@@ -272,13 +273,7 @@ public final class AnalyzeTables {
     private static void checkColumns(Relation relation, List<String> columns) {
         for (var column : columns) {
             if (relation.column(column) == null) {
-                throw new SqlException(
-                        SqlState.UNDEFINED_COLUMN,
-                        "column \""
-                                + column
-                                + "\" of relation \""
-                                + relation.name()
-                                + "\" does not exist");
+                throw ObjectErrors.noColumn(column, relation.name());
             }
         }
     }
@@ -311,11 +306,6 @@ public final class AnalyzeTables {
     }
 
     private PgType type(int oid) {
-        var type = work.env().catalog().type(oid);
-        if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
-        }
-        return type;
+        return work.env().catalog().requireType(oid);
     }
 }

@@ -15,6 +15,8 @@ import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.dispatch.ConcurrentIndexes;
 import dev.mainstay.sql.ddl.dispatch.DdlExecutor;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -102,8 +104,7 @@ public final class ReindexAndCluster {
         if (isConcurrent
                 && (statement.kind() == ReindexObjectType.SYSTEM
                         || (named != null && isBuiltIn(named)))) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "cannot reindex system catalogs concurrently");
+            throw SqlErrors.notSupported("cannot reindex system catalogs concurrently");
         }
         if (isSingle && named != null && named.indexes().isEmpty() && !isBuiltIn(named)) {
             var what = isConcurrent ? "that can be reindexed concurrently" : "to reindex";
@@ -134,22 +135,19 @@ public final class ReindexAndCluster {
     }
 
     private static boolean isBuiltIn(Relation table) {
-        return Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) < 0;
+        return CatalogKeys.isBuiltIn(table.oid());
     }
 
     private static void checkOptions(String command, List<DefElem> options, List<String> known) {
         for (var option : options) {
             if (!known.contains(option.defname())) {
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                                 "unrecognized %s option \"%s\""
                                         .formatted(command, option.defname()))
                         .at(option.location() + 1);
             }
             if (option.defname().equals("tablespace") && !"pg_default".equals(option.text())) {
-                throw new SqlException(
-                        SqlState.UNDEFINED_OBJECT,
-                        "tablespace \"" + option.text() + "\" does not exist");
+                throw ObjectErrors.noTablespace(String.valueOf(option.text()));
             }
         }
     }
@@ -183,19 +181,13 @@ public final class ReindexAndCluster {
             boolean isIndex = statement.kind() == ReindexObjectType.INDEX;
             tables = InheritanceTree.leaves(catalog, check(relation, isIndex));
         } else if (statement.kind() == ReindexObjectType.SCHEMA && name != null) {
-            var schema = catalog.namespace(name);
-            if (schema == null) {
-                throw new SqlException(
-                        SqlState.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
-            }
+            var schema = catalog.requireNamespace(name);
             checkOwner(schema.owner(), "schema " + name);
             tables = indexed(schema.oid());
         } else {
             var database = catalog.currentDatabase();
             if (name != null && !name.equals(database.name())) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        "can only reindex the currently open database");
+                throw SqlErrors.notSupported("can only reindex the currently open database");
             }
             checkOwner(database.owner(), "database " + database.name());
             tables = statement.kind() == ReindexObjectType.SYSTEM ? List.of() : indexed(0);
@@ -246,20 +238,17 @@ public final class ReindexAndCluster {
                                         ? "partial index \"%s\""
                                         : index.isValid() ? null : "invalid index \"%s\"";
                 if (refusal != null) {
-                    throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                             "cannot cluster on " + refusal.formatted(index.name()));
                 }
                 return index;
             }
         }
         if (name != null && catalog.tableOfIndex(table.namespace(), name) != null) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "\"%s\" is not an index for table \"%s\"".formatted(name, table.name()));
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT,
+        throw SqlErrors.undefinedObject(
                 name == null
                         ? "there is no previously clustered index for table \"%s\""
                                 .formatted(table.name())
@@ -285,21 +274,16 @@ public final class ReindexAndCluster {
                 return found;
             }
             if (table != null || ofIndex != null) {
-                throw new SqlException(
-                        SqlState.WRONG_OBJECT_TYPE,
-                        "\"%s\" is not %s"
-                                .formatted(
-                                        name.relname(),
-                                        isIndex ? "an index" : "a table or materialized view"));
+                throw ObjectErrors.wrongKind(
+                        name.relname(), isIndex ? "an index" : "a table or materialized view");
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_TABLE, "relation \"" + name.text() + "\" does not exist");
+        throw ObjectErrors.noRelation(name.text());
     }
 
     private void checkOwner(int owner, String what) {
         if (!owns(owner)) {
-            throw new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of " + what);
+            throw SqlErrors.denied("must be owner of " + what);
         }
     }
 }

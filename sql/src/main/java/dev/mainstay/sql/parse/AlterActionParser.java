@@ -39,8 +39,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,9 +145,7 @@ final class AlterActionParser {
             t.expect(SET, STATISTICS);
             var value = DefinitionParser.signedInteger(t);
             if (number < 1 || number > Short.MAX_VALUE) {
-                throw new SqlException(
-                                SqlState.INVALID_PARAMETER_VALUE,
-                                "column number must be in range from 1 to 32767")
+                throw SqlErrors.invalidParameter("column number must be in range from 1 to 32767")
                         .at(location + 1);
             }
             return new SetStatistics(null, number, value);

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.parse;
 
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.nio.charset.StandardCharsets;
@@ -170,8 +171,7 @@ final class Lexer {
         if (!isEscaped && peek(0) != '\'') {
             var before = tokens.size();
             if (!next()) {
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                                 "UESCAPE must be followed by a simple string literal at end of"
                                         + " input")
                         .at(at + 1);

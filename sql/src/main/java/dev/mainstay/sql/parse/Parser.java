@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.StatementErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -62,7 +63,7 @@ public final class Parser {
         try {
             return rule.apply(Lexer.split(text));
         } catch (StackOverflowError e) {
-            throw Tokens.tooDeep();
+            throw StatementErrors.tooDeep();
         }
     }
 

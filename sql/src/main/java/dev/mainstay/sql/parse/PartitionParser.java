@@ -7,8 +7,7 @@ import dev.mainstay.sql.ast.PartitionStrategy;
 import dev.mainstay.sql.ast.TableElement.PartitionBoundSpec;
 import dev.mainstay.sql.ast.TableElement.PartitionElem;
 import dev.mainstay.sql.ast.TableElement.PartitionSpec;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -78,8 +77,7 @@ final class PartitionParser {
                         "unrecognized hash partition bound specification \"" + name + "\"", at);
             }
             if ((isModulus ? modulus : remainder) != -1) {
-                throw new SqlException(
-                                SqlState.DUPLICATE_OBJECT,
+                throw SqlErrors.duplicateObject(
                                 name + " for hash partition provided more than once")
                         .at(at + 1);
             }

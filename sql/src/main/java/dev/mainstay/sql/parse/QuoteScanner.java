@@ -1,5 +1,6 @@
 package dev.mainstay.sql.parse;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
@@ -26,9 +27,7 @@ final class QuoteScanner {
     }
 
     SqlException error(String message, int start, int end) {
-        return new SqlException(
-                        SqlState.SYNTAX_ERROR,
-                        message + " at or near \"" + text.substring(start, end) + "\"")
+        return SqlErrors.syntax(message + " at or near \"" + text.substring(start, end) + "\"")
                 .at(start + 1);
     }
 
@@ -325,13 +324,12 @@ final class QuoteScanner {
         var next = at + (isLong ? 8 : 5);
         var code = hex(raw, at + (isLong ? 2 : 1), next);
         if (code < 0) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "invalid Unicode escape")
+            throw SqlErrors.syntax("invalid Unicode escape")
                     .withHint(HINT + "\\XXXX or \\+XXXXXX.")
                     .at(start + at + 1);
         }
         if (code == 0 || code > Character.MAX_CODE_POINT) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "invalid Unicode escape value")
-                    .at(start + at + 1);
+            throw SqlErrors.syntax("invalid Unicode escape value").at(start + at + 1);
         }
         var hasHalf = hasHalf(value);
         if (hasHalf != isSecond(code)) {
@@ -356,6 +354,6 @@ final class QuoteScanner {
     }
 
     private static SqlException invalidPair(int at) {
-        return new SqlException(SqlState.SYNTAX_ERROR, "invalid Unicode surrogate pair").at(at + 1);
+        return SqlErrors.syntax("invalid Unicode surrogate pair").at(at + 1);
     }
 }

@@ -2,8 +2,8 @@ package dev.mainstay.sql.parse;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.Nesting;
 import java.util.ArrayList;
@@ -226,16 +226,16 @@ final class Tokens {
                 kinds[at] == Token.EOF
                         ? " at end of input"
                         : " at or near \"" + text.substring(location, ends[at]) + "\"";
-        return new SqlException(SqlState.SYNTAX_ERROR, message + place).at(location + 1);
+        return SqlErrors.syntax(message + place).at(location + 1);
     }
 
     /// Returns a syntax error at `location`, or without a position if that is -1.
     static SqlException error(String message, int location) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message).at(location + 1);
+        return SqlErrors.syntax(message).at(location + 1);
     }
 
     static SqlException unsupported(String message, int location) {
-        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message).at(location + 1);
+        return SqlErrors.notSupported(message).at(location + 1);
     }
 
     /// Enters a recursive rule, and checks the depth limit. [#leave] ends the rule.
@@ -255,9 +255,5 @@ final class Tokens {
 
     void leave() {
         depth--;
-    }
-
-    static SqlException tooDeep() {
-        return new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
     }
 }

@@ -5,8 +5,7 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.TypeCast;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -177,8 +176,7 @@ final class TypeNameParser {
         var precision = integer(t);
         t.expect(RPAREN);
         if (precision < 1 || precision > 53) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "precision for type float must be "
                                     + (precision < 1 ? "at least 1 bit" : "less than 54 bits"))
                     .at(location + 1);

@@ -2,8 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
@@ -41,8 +40,7 @@ final class ArbiterIndexes {
                         .map(Index::oid)
                         .toList();
         if (found.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_COLUMN_REFERENCE,
+            throw SqlErrors.invalidColumnReference(
                     "there is no unique or exclusion constraint matching the ON CONFLICT"
                             + " specification");
         }

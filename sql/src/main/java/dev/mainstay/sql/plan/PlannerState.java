@@ -1,8 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
@@ -66,8 +65,7 @@ final class PlannerState {
     Relation relation(int oid) {
         var relation = context.catalog().relation(oid);
         if (relation == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_TABLE, "relation with OID " + oid + " does not exist");
+            throw SqlErrors.undefinedTable("relation with OID " + oid + " does not exist");
         }
         if (!relations.contains(oid)) {
             relations.add(oid);

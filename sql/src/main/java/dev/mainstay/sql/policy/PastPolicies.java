@@ -3,8 +3,8 @@ package dev.mainstay.sql.policy;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RowSecurity;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -73,8 +73,7 @@ final class PastPolicies {
     }
 
     private static SqlException refused(Relation table, String detail) {
-        return new SqlException(
-                        SqlState.INSUFFICIENT_PRIVILEGE,
+        return SqlErrors.denied(
                         "row-level security policies of table \""
                                 + table.name()
                                 + "\" cannot be applied to its past")

@@ -8,8 +8,7 @@ import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RowSecurity.Policy;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.PolicyCommand;
 import dev.mainstay.sql.policy.PolicyChoices.Choice;
@@ -255,8 +254,7 @@ public final class PolicyRewrite {
             }
             if (query.hasSubLinks) {
                 if (!expanding.add(table.oid())) {
-                    throw new SqlException(
-                            SqlState.INVALID_OBJECT_DEFINITION,
+                    throw SqlErrors.invalidObject(
                             "infinite recursion detected in policy for relation \""
                                     + table.name()
                                     + "\"");

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.routine;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TypeNames;
@@ -45,12 +44,10 @@ final class ArrayLoop extends Loop {
     ControlFlow run(Frame frame) {
         var value = array.value(frame);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "FOREACH expression must not be null");
+            throw SqlErrors.nullNotAllowed("FOREACH expression must not be null");
         }
         if (!(value instanceof PgArray elements)) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "FOREACH expression must yield an array, not type "
                             + TypeNames.format(frame.type(array.type())));
         }
@@ -78,9 +75,7 @@ final class ArrayLoop extends Loop {
     /// Assigns the fields of a row to the targets, one each.
     private void spread(Frame frame, @Nullable Object element) {
         if (element != null && !(element instanceof PgRecord)) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "cannot assign non-composite value to a record variable");
+            throw SqlErrors.typeMismatch("cannot assign non-composite value to a record variable");
         }
         for (int i = 0; i < targets.size(); i++) {
             boolean isThere = element instanceof PgRecord row && i < row.fields().length;
@@ -97,8 +92,7 @@ final class ArrayLoop extends Loop {
         var target = targets.getFirst();
         int dimensions = whole.dimensions();
         if (slice > dimensions) {
-            throw new SqlException(
-                    SqlState.ARRAY_ELEMENT_ERROR,
+            throw SqlErrors.arraySubscript(
                     "slice dimension (%d) is out of the valid range 0..%d"
                             .formatted(slice, dimensions));
         }
@@ -107,8 +101,7 @@ final class ArrayLoop extends Loop {
                 && target.isWhole()
                 && !target.slot().isRecord()
                 && isArray != slice > 0) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     slice > 0
                             ? "FOREACH ... SLICE loop variable must be of an array type"
                             : "FOREACH loop variable must not be of an array type");

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.AIndirection;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.Expression.Indirection;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -78,8 +79,7 @@ final class AssignmentTarget {
     }
 
     private static SqlException unknown(String name, String text) {
-        return new SqlException(SqlState.SYNTAX_ERROR, "\"" + name + "\" is not a known variable")
-                .placedAt(1, text);
+        return SqlErrors.syntax("\"" + name + "\" is not a known variable").placedAt(1, text);
     }
 
     static AssignmentTarget of(VariableSlot slot, VariableScope names) {
@@ -121,9 +121,7 @@ final class AssignmentTarget {
         } else if (value == null || value instanceof PgRecord) {
             frame.set(slot, value instanceof PgRecord row ? named(frame, row) : null);
         } else {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "cannot assign non-composite value to a record variable");
+            throw SqlErrors.typeMismatch("cannot assign non-composite value to a record variable");
         }
     }
 
@@ -157,8 +155,7 @@ final class AssignmentTarget {
     private int fieldIndex(PgRecord row, String name) {
         int at = row.names().indexOf(name);
         if (at < 0) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
+            throw SqlErrors.undefinedColumn(
                     "record \"%s\" has no field \"%s\"".formatted(slot.name(), name));
         }
         return at;

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import java.util.ArrayList;
@@ -79,8 +79,7 @@ final class CallStep extends RoutineStep {
             var argument = argument(i, parameter.name());
             if (parameter.mode() == ParameterMode.OUT || parameter.mode() == ParameterMode.INOUT) {
                 if (argument == null || argument.variable == null) {
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "procedure parameter \"%s\" is an output parameter but corresponding"
                                             .formatted(parameter.name())
                                     + " argument is not writable");

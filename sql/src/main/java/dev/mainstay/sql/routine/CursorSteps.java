@@ -1,8 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.ast.SessionStmt.FetchDirection;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import org.jspecify.annotations.Nullable;
 
@@ -98,9 +97,7 @@ final class CursorSteps {
         @Override
         ControlFlow run(Frame frame) {
             if (!(count.value(frame) instanceof Integer wanted)) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED,
-                        "relative or absolute cursor position is null");
+                throw SqlErrors.nullNotAllowed("relative or absolute cursor position is null");
             }
             var name = RoutineCursors.name(frame, variable);
             var result = RoutineCursors.fetch(frame, name, direction, wanted, into == null);

@@ -3,8 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.ast.BlockStep;
 import dev.mainstay.sql.ast.BlockStep.Declaration;
 import dev.mainstay.sql.ast.BlockStep.Option;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,8 +59,7 @@ final class CursorTranslator {
     private static VariableSlot variable(String name, VariableScope names) {
         var slot = AssignmentTarget.of(name, names).slot();
         if (slot.type() != Oids.REFCURSOR) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "variable \"" + name + "\" must be of type cursor or refcursor");
         }
         return slot;
@@ -135,8 +133,7 @@ final class CursorTranslator {
     private RoutineCursors.Bound bound(VariableSlot slot) {
         var known = bound.get(slot.number());
         if (known == null) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "cursor \"" + slot.name() + "\" has no query");
+            throw SqlErrors.syntax("cursor \"" + slot.name() + "\" has no query");
         }
         return known;
     }
@@ -148,8 +145,7 @@ final class CursorTranslator {
             VariableScope names) {
         var parameters = bound.parameters();
         if (written.size() != parameters.size()) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                     parameters.isEmpty()
                             ? "cursor \"" + cursor.name() + "\" has no arguments"
                             : written.isEmpty()
@@ -182,8 +178,7 @@ final class CursorTranslator {
                 return parameter;
             }
         }
-        throw new SqlException(
-                SqlState.SYNTAX_ERROR,
+        throw SqlErrors.syntax(
                 "cursor \"%s\" has no argument named \"%s\"".formatted(cursor.name(), name));
     }
 
@@ -192,8 +187,7 @@ final class CursorTranslator {
         var slot = variable(each.cursor(), names);
         var known = bound.get(slot.number());
         if (known == null) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "cursor FOR loop must use a bound cursor variable");
+            throw SqlErrors.syntax("cursor FOR loop must use a bound cursor variable");
         }
         return new CursorSteps.CursorLoop(
                 each.label(),

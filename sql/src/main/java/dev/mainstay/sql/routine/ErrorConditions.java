@@ -1,5 +1,6 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.List;
@@ -37,8 +38,7 @@ final class ErrorConditions {
     /// Throws 42704 if the condition is unknown.
     static void check(String condition) {
         if (!condition.equalsIgnoreCase(OTHERS) && code(condition) == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "unrecognized exception condition \"" + condition + "\"");
         }
     }

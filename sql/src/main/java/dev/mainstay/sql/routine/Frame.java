@@ -4,8 +4,8 @@ import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
@@ -139,8 +139,7 @@ final class Frame implements AutoCloseable, CallStack.Entry {
     /// Stores a value that already has the variable's type.
     void set(VariableSlot slot, @Nullable Object value) {
         if (value == null && slot.isNotNull()) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED,
+            throw SqlErrors.nullNotAllowed(
                     "null value cannot be assigned to variable \"%s\" declared NOT NULL"
                             .formatted(slot.name()));
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.RowColumn;
@@ -42,7 +43,7 @@ final class FunctionQuery {
                                     : column.type().oid())
                     .toList()
                     .equals(types)) {
-                throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, mismatch);
+                throw SqlErrors.invalidParameter(mismatch);
             }
             for (var row = rows.next(); row != null; row = rows.next()) {
                 sink.accept(row);

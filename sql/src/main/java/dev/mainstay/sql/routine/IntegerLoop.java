@@ -1,7 +1,6 @@
 package dev.mainstay.sql.routine;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import org.jspecify.annotations.Nullable;
 
 /// FOR over a range of integers. The loop declares its own variable.
@@ -44,9 +43,7 @@ final class IntegerLoop extends Loop {
         long last = bound(frame, to, "upper bound of FOR loop cannot be null");
         long by = step == null ? 1 : bound(frame, step, "BY value of FOR loop cannot be null");
         if (by <= 0) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "BY value of FOR loop must be greater than zero");
+            throw SqlErrors.invalidParameter("BY value of FOR loop must be greater than zero");
         }
         boolean hasRun = false;
         ControlFlow flow = null;
@@ -67,6 +64,6 @@ final class IntegerLoop extends Loop {
         if (formula.value(frame) instanceof Integer number) {
             return number;
         }
-        throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, complaint);
+        throw SqlErrors.nullNotAllowed(complaint);
     }
 }

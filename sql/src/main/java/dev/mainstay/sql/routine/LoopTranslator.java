@@ -1,8 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.ast.BlockStep;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
@@ -96,8 +95,7 @@ final class LoopTranslator {
     private static void check(boolean isContinue, @Nullable String label, VariableScope names) {
         if (label == null) {
             if (!names.isInLoop()) {
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                                 isContinue
                                         ? "CONTINUE cannot be used outside a loop"
                                         : "EXIT cannot be used outside a loop, unless it has a"
@@ -105,17 +103,14 @@ final class LoopTranslator {
                         .placedAt(1, isContinue ? "continue" : "exit");
             }
         } else if (!names.hasLabel(label)) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                             "there is no label \""
                                     + label
                                     + "\" attached to any block or loop enclosing"
                                     + " this statement")
                     .placedAt(1, label);
         } else if (isContinue && !names.isLoop(label)) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "block label \"" + label + "\" cannot be used in CONTINUE")
+            throw SqlErrors.syntax("block label \"" + label + "\" cannot be used in CONTINUE")
                     .placedAt(1, label);
         }
     }

@@ -4,8 +4,8 @@ import dev.mainstay.sql.ast.BlockStep;
 import dev.mainstay.sql.ast.BlockStep.Declaration;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.PreparableStmt.CallStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -210,9 +210,7 @@ final class PlpgsqlTranslator {
             Declaration declaration, VariableScope names) {
         var name = declaration.name();
         if (names.has(name)) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "duplicate declaration at or near \"" + name + "\"")
+            throw SqlErrors.syntax("duplicate declaration at or near \"" + name + "\"")
                     .placedAt(1, name);
         }
         var cursor = declaration.cursor();
@@ -223,8 +221,7 @@ final class PlpgsqlTranslator {
         if (written == null) {
             var other = names.slot(String.valueOf(declaration.value()));
             if (other == null) {
-                throw new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
+                throw SqlErrors.undefinedObject(
                                 "variable \"" + declaration.value() + "\" does not exist")
                         .placedAt(1, declaration.value());
             }
@@ -237,8 +234,7 @@ final class PlpgsqlTranslator {
             value = "NULL";
         }
         if (value == null && declaration.isNotNull()) {
-            throw new SqlException(
-                            SqlState.NULL_VALUE_NOT_ALLOWED,
+            throw SqlErrors.nullNotAllowed(
                             "variable \""
                                     + name
                                     + "\" must have a default value, since it's declared"
@@ -322,15 +318,12 @@ final class PlpgsqlTranslator {
 
     private RoutineStep returned(@Nullable String value, VariableScope names, int line) {
         if (value != null && shape.isSet) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "RETURN cannot have a parameter in function returning set")
+            throw SqlErrors.typeMismatch("RETURN cannot have a parameter in function returning set")
                     .withHint("Use RETURN NEXT or RETURN QUERY.")
                     .placedAt(1, value);
         }
         if (value != null && (shape.isVoid() || hasOutputs)) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             shape.isVoid()
                                     ? "RETURN cannot have a parameter in function returning void"
                                     : "RETURN cannot have a parameter in function with OUT"
@@ -338,8 +331,7 @@ final class PlpgsqlTranslator {
                     .placedAt(1, value);
         }
         if (value == null && !shape.isSet && !shape.mayBeEmpty() && !hasOutputs) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "missing expression at or near \";\"")
-                    .placedAt(1, ";");
+            throw SqlErrors.syntax("missing expression at or near \";\"").placedAt(1, ";");
         }
         return new ReturnStep(
                 value == null ? null : allocator.expression(value, names),
@@ -352,8 +344,7 @@ final class PlpgsqlTranslator {
     private RoutineStep next(@Nullable String value, VariableScope names, int line) {
         checkSet("RETURN NEXT");
         if (value != null && hasOutputs) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "RETURN NEXT cannot have a parameter in function with OUT parameters")
                     .placedAt(1, value);
         }
@@ -363,9 +354,7 @@ final class PlpgsqlTranslator {
 
     private void checkSet(String what) {
         if (!shape.isSet) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
-                            "cannot use " + what + " in a non-SETOF function")
+            throw SqlErrors.typeMismatch("cannot use " + what + " in a non-SETOF function")
                     .placedAt(1, "return");
         }
     }
@@ -375,8 +364,7 @@ final class PlpgsqlTranslator {
         if (format != null) {
             int places = RaiseStep.countPlaceholders(format);
             if (places != raise.arguments().size()) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                         places > raise.arguments().size()
                                 ? "too few parameters specified for RAISE"
                                 : "too many parameters specified for RAISE");
@@ -414,16 +402,13 @@ final class PlpgsqlTranslator {
 
     private static SqlException unknown(boolean isStacked, String item) {
         return DiagnosticsStep.isKnown(!isStacked, item)
-                ? new SqlException(
-                                SqlState.SYNTAX_ERROR,
+                ? SqlErrors.syntax(
                                 "diagnostics item %s is not allowed in GET %s DIAGNOSTICS"
                                         .formatted(
                                                 item.toUpperCase(Locale.ROOT),
                                                 isStacked ? "STACKED" : "CURRENT"))
                         .placedAt(1, "get")
-                : new SqlException(
-                                SqlState.SYNTAX_ERROR,
-                                "unrecognized GET DIAGNOSTICS item at or near \"" + item + "\"")
+                : SqlErrors.syntax("unrecognized GET DIAGNOSTICS item at or near \"" + item + "\"")
                         .placedAt(1, item);
     }
 }

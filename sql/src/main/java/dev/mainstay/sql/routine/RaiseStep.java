@@ -1,6 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.List;
@@ -99,8 +100,7 @@ final class RaiseStep extends RoutineStep {
         }
         var value = formula.value(frame);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "RAISE statement option cannot be null");
+            throw SqlErrors.nullNotAllowed("RAISE statement option cannot be null");
         }
         return frame.text(value, formula.type());
     }

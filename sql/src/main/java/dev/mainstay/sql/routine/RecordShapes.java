@@ -2,8 +2,8 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
@@ -69,9 +69,7 @@ final class RecordShapes implements VariableResolver {
     }
 
     static SqlException unassigned(VariableSlot slot) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "record \"" + slot.name() + "\" is not assigned yet")
+        return SqlErrors.wrongState("record \"" + slot.name() + "\" is not assigned yet")
                 .withDetail("The tuple structure of a not-yet-assigned record is indeterminate.");
     }
 

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// RETURN, RETURN NEXT and RETURN QUERY.
@@ -64,8 +64,7 @@ final class ReturnStep extends RoutineStep {
         try (var rows = result.rows()) {
             var columns = result.columns();
             if (columns == null) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR, result.tag() + " query does not return tuples");
+                throw SqlErrors.syntax(result.tag() + " query does not return tuples");
             }
             frame.results.check(columns);
             var types = RowTypes.of(columns);

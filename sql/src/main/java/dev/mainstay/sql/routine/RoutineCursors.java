@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
@@ -89,9 +90,7 @@ final class RoutineCursors {
             }
             return name;
         }
-        throw new SqlException(
-                SqlState.NULL_VALUE_NOT_ALLOWED,
-                "cursor variable \"" + variable.name() + "\" is null");
+        throw SqlErrors.nullNotAllowed("cursor variable \"" + variable.name() + "\" is null");
     }
 
     static StatementResult fetch(

@@ -5,8 +5,10 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Trigger;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Procedure;
@@ -226,9 +228,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             var routine = callee.body();
             if (routine.returnType() == Oids.TRIGGER) {
                 throw CompileErrors.locate(
-                        new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
-                                "trigger functions can only be called as triggers"),
+                        SqlErrors.notSupported("trigger functions can only be called as triggers"),
                         "",
                         routine.name(),
                         0);
@@ -271,9 +271,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                     try {
                         site.body.run(host, site, results, arguments);
                     } catch (StackOverflowError e) {
-                        throw new SqlException(
-                                        SqlState.STATEMENT_TOO_COMPLEX,
-                                        "stack depth limit exceeded")
+                        throw StatementErrors.tooDeep()
                                 .withHint("Is there a recursion without an end?");
                     }
                     return results;
@@ -356,7 +354,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         if (signature.result() == Oids.TRIGGER) {
             inputs.addAll(TriggerVariables.add(allocator, names, signature));
         }
-        if (Signature.isPolymorphic(routine.returnType()) && signature.outputs().isEmpty()) {
+        if (Oids.isPolymorphic(routine.returnType()) && signature.outputs().isEmpty()) {
             // A function with a polymorphic result has a variable of the actual result type.
             var _ = allocator.slot(names, "$0", signature.result());
         }

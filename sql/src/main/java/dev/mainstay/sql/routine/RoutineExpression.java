@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -100,7 +101,7 @@ final class RoutineExpression {
             if (statements.size() == 1) {
                 return statements.getFirst();
             }
-            throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at end of input");
+            throw SqlErrors.syntax("syntax error at end of input");
         } catch (SqlException e) {
             throw placed(e, text);
         }
@@ -254,8 +255,7 @@ final class RoutineExpression {
             try (var rows = result.rows()) {
                 var columns = result.columns();
                 if (columns == null || columns.size() != 1) {
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "query \"%s\" returned %d columns"
                                     .formatted(text, columns == null ? 0 : columns.size()));
                 }

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.routine.RoutineHost.Bindings;
 import dev.mainstay.sql.routine.RoutineHost.StatementResult;
@@ -36,7 +36,7 @@ sealed interface RoutineQuery {
                 if (statements.size() == 1) {
                     return statements.getFirst();
                 }
-                throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at end of input");
+                throw SqlErrors.syntax("syntax error at end of input");
             } catch (SqlException e) {
                 throw ErrorContext.ofStatement(e, text);
             }
@@ -82,8 +82,7 @@ sealed interface RoutineQuery {
                 last = sql;
                 return sql;
             }
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "query string argument of EXECUTE is null");
+            throw SqlErrors.nullNotAllowed("query string argument of EXECUTE is null");
         }
 
         Bindings bindings(Frame frame) {
@@ -123,7 +122,7 @@ sealed interface RoutineQuery {
                 result = frame.host.run(new EmbeddedSql(sql, statement), bindings, isLasting);
             }
             if (result == null) {
-                throw new SqlException(SqlState.SYNTAX_ERROR, "EXECUTE of an empty text");
+                throw SqlErrors.syntax("EXECUTE of an empty text");
             }
             return result;
         }

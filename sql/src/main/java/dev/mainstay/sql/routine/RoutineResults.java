@@ -1,7 +1,7 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.kind.TypeKind;
@@ -144,8 +144,7 @@ final class RoutineResults {
             return frame.coerce(result, from, type, -1);
         }
         if (!(result instanceof PgRecord record)) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "cannot return non-composite value from function returning composite type");
         }
         if (row == null || (record.typeOid() == type && type != Oids.RECORD)) {
@@ -198,7 +197,7 @@ final class RoutineResults {
     }
 
     private static SqlException mismatch(String message, String detail) {
-        return new SqlException(SqlState.DATATYPE_MISMATCH, message).withDetail(detail);
+        return SqlErrors.typeMismatch(message).withDetail(detail);
     }
 
     /// Converts a row of a query to an element of the result set.

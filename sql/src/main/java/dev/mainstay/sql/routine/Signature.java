@@ -62,8 +62,8 @@ record Signature(
             int type = parameter.type();
             if (parameter.isInput()) {
                 int given = call.argumentTypes().get(input++).oid();
-                type = isPolymorphic(type) ? given : type;
-            } else if (isPolymorphic(type)) {
+                type = Oids.isPolymorphic(type) ? given : type;
+            } else if (Oids.isPolymorphic(type)) {
                 type =
                         PolymorphicTypes.resolve(
                                 type,
@@ -74,7 +74,7 @@ record Signature(
             types.add(type);
         }
         int result = routine.returnType();
-        if (isPolymorphic(result)) {
+        if (Oids.isPolymorphic(result)) {
             result = call.resultType().oid();
         }
         NamedTypes columns = null;
@@ -83,24 +83,6 @@ record Signature(
         }
         return new Signature(
                 routine, List.copyOf(types), result, columns, List.of(), call.collation());
-    }
-
-    static boolean isPolymorphic(int type) {
-        return switch (type) {
-            case Oids.ANYELEMENT,
-                    Oids.ANYARRAY,
-                    Oids.ANYNONARRAY,
-                    Oids.ANYENUM,
-                    Oids.ANYRANGE,
-                    Oids.ANYMULTIRANGE,
-                    Oids.ANYCOMPATIBLE,
-                    Oids.ANYCOMPATIBLEARRAY,
-                    Oids.ANYCOMPATIBLENONARRAY,
-                    Oids.ANYCOMPATIBLERANGE,
-                    Oids.ANYCOMPATIBLEMULTIRANGE ->
-                    true;
-            default -> false;
-        };
     }
 
     /// Returns the indexes of the output parameters.

@@ -5,8 +5,9 @@ import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.PastTables;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
@@ -34,7 +35,7 @@ final class SqlBodyCheck {
     }
 
     void run() {
-        if (signature.types().stream().anyMatch(Signature::isPolymorphic)) {
+        if (signature.types().stream().anyMatch(Oids::isPolymorphic)) {
             return;
         }
         Query last = null;
@@ -60,7 +61,7 @@ final class SqlBodyCheck {
         var query = analyzer.analyze(statement);
         int count = analyzer.parameterTypes().size();
         if (count > body.code().parameterTypes().size()) {
-            throw new SqlException(SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + count);
+            throw StatementErrors.noParameter(count);
         }
         return query;
     }
@@ -132,8 +133,7 @@ final class SqlBodyCheck {
     }
 
     private SqlException mismatch(String detail) {
-        return new SqlException(
-                        SqlState.INVALID_FUNCTION_DEFINITION,
+        return SqlErrors.invalidFunction(
                         "return type mismatch in function declared to return "
                                 + name(signature.result()))
                 .withDetail(detail)

@@ -343,7 +343,7 @@ public final class SqlFunctionInliner {
         var given = call.arguments().iterator();
         for (var parameter : routine.parameters()) {
             int actual = parameter.isInput() ? given.next().type() : call.type();
-            types.add(Signature.isPolymorphic(parameter.type()) ? actual : parameter.type());
+            types.add(Oids.isPolymorphic(parameter.type()) ? actual : parameter.type());
         }
         var named = new ArrayList<Integer>();
         try {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.RowColumn;
@@ -46,9 +47,7 @@ final class SqlStep extends RoutineStep {
             var columns = result.columns();
             if (into != null) {
                 if (columns == null) {
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
-                            "INTO used with a command that cannot return data");
+                    throw SqlErrors.syntax("INTO used with a command that cannot return data");
                 }
                 take(frame, into, columns, result);
                 return ControlFlow.NEXT;
@@ -58,8 +57,7 @@ final class SqlStep extends RoutineStep {
                 count++;
             }
             if (columns != null && !isLenient) {
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR, "query has no destination for result data")
+                throw SqlErrors.syntax("query has no destination for result data")
                         .withHint(
                                 "If you want to discard the results of a SELECT, use PERFORM"
                                         + " instead.");

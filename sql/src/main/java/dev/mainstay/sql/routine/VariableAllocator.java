@@ -10,8 +10,8 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
@@ -91,10 +91,7 @@ final class VariableAllocator {
         if (!declaration.collation().isEmpty()) {
             int oid = Collations.find(declaration.collation(), catalog, 0);
             if (CollationCatalog.of(catalog).ofType(type) == 0) {
-                throw new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
-                        "collations are not supported by type "
-                                + TypeNames.format(RowTypes.type(catalog, type)));
+                throw ObjectErrors.notCollatable(TypeNames.format(RowTypes.type(catalog, type)));
             }
             return oid;
         }
@@ -123,21 +120,16 @@ final class VariableAllocator {
 
     private Column column(List<String> names) {
         if (names.size() < 2) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "variable \"" + names.getFirst() + "\" does not exist");
+            throw SqlErrors.syntax("variable \"" + names.getFirst() + "\" does not exist");
         }
         var table = names.get(names.size() - 2);
         var relation = find(QualifiedName.ofParent(names, catalog).schema(), table);
         if (relation == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_TABLE, "relation \"" + table + "\" does not exist");
+            throw ObjectErrors.noRelation(table);
         }
         var column = relation.column(names.getLast());
         if (column == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
-                    "column \"%s\" of relation \"%s\" does not exist"
-                            .formatted(names.getLast(), table));
+            throw ObjectErrors.noColumn(names.getLast(), table);
         }
         return column;
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.CollatedCodec;
@@ -162,8 +162,7 @@ public interface KeyEncoder {
         if (version > 0) {
             text(sink, value.fraction());
         } else if (!value.fraction().isEmpty()) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "an index is too old for enum label \"" + value.label() + "\"")
                     .withHint("REINDEX the table.");
         }

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 
 /// What the leader needs to know about a sequence to allocate its values.
 ///
@@ -13,8 +12,7 @@ record SequenceDefinition(String name, int storage, Relation.Sequence definition
     static SequenceDefinition of(Relation relation) {
         var sequence = relation.sequence();
         if (sequence == null) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a sequence");
+            throw SqlErrors.wrongObjectType("\"" + relation.name() + "\" is not a sequence");
         }
         return new SequenceDefinition(relation.name(), relation.storage(), sequence);
     }

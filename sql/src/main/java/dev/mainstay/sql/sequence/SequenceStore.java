@@ -1,6 +1,7 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableLayout;
@@ -215,8 +216,7 @@ final class SequenceStore {
     void set(SequenceDefinition target, long value, boolean isCalled) {
         var sequence = target.definition();
         if (value < sequence.min() || value > sequence.max()) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+            throw SqlErrors.numberOutOfRange(
                     "setval: value "
                             + value
                             + " is out of bounds for sequence \""

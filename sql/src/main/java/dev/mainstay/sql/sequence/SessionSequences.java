@@ -3,6 +3,8 @@ package dev.mainstay.sql.sequence;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -33,8 +35,7 @@ public final class SessionSequences implements Sequences {
     private Relation relation(int sequence) {
         var relation = env.catalog().relation(sequence);
         if (relation == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_TABLE,
+            throw SqlErrors.undefinedTable(
                     "relation with OID " + Integer.toUnsignedString(sequence) + " does not exist");
         }
         SequenceDefinition.of(relation);
@@ -57,8 +58,7 @@ public final class SessionSequences implements Sequences {
                 && CatalogCodec.decode(key, row.value(), row.offset()) instanceof Relation newest) {
             return newest;
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_TABLE, "relation \"" + seen.name() + "\" does not exist");
+        throw ObjectErrors.noRelation(seen.name());
     }
 
     private void checkWritable(String function) {
@@ -118,7 +118,7 @@ public final class SessionSequences implements Sequences {
         checkAllowed(relation(sequence), "Ur");
         var value = given.get(sequence);
         if (value == null) {
-            throw undefined(
+            throw SqlErrors.wrongState(
                     "currval of sequence \""
                             + relation(sequence).name()
                             + "\" is not yet defined in this session");
@@ -130,7 +130,7 @@ public final class SessionSequences implements Sequences {
     public long last() {
         var value = last;
         if (value == null) {
-            throw undefined("lastval is not yet defined in this session");
+            throw SqlErrors.wrongState("lastval is not yet defined in this session");
         }
         var relation = env.catalog().relation(lastUsed);
         if (relation != null) {
@@ -144,10 +144,6 @@ public final class SessionSequences implements Sequences {
         env.session().retries().forbid();
         given.clear();
         last = null;
-    }
-
-    private static SqlException undefined(String message) {
-        return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.StandbyNames;
@@ -136,8 +137,7 @@ public final class CommitWait {
     void checkDurable(String level) {
         var least = context.settings.get("ha.min_synchronous_commit");
         if (LEVELS.indexOf(level) < LEVELS.indexOf(least)) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "invalid value for parameter \"synchronous_commit\": \"" + level + "\"")
                     .withDetail("ha.min_synchronous_commit is " + least + ".");
         }

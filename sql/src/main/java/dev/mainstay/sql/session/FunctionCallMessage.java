@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -27,8 +26,7 @@ final class FunctionCallMessage {
         var function = function(oid);
         var types = function.argumentTypes();
         if (arguments.count() != types.size()) {
-            throw new SqlException(
-                    SqlState.PROTOCOL_VIOLATION,
+            throw SqlErrors.protocolViolation(
                     "function call message contains %d arguments but function requires %d"
                             .formatted(arguments.count(), types.size()));
         }
@@ -50,13 +48,11 @@ final class FunctionCallMessage {
             function = ProcedureCatalog.of(context.view(), oid);
         }
         if (function == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_FUNCTION,
+            throw SqlErrors.undefinedFunction(
                     "function with OID " + Integer.toUnsignedString(oid) + " does not exist");
         }
         if (function.kind() != RoutineKind.FUNCTION || function.returnsSet()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot call function \"" + function.name() + "\" via fastpath interface");
         }
         return function;

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogKeys;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.NotificationChannels;
 import dev.mainstay.sql.session.notify.Notification;
 import dev.mainstay.sql.session.notify.NotificationBroadcast;
@@ -44,13 +43,13 @@ public final class ListenState implements NotificationChannels {
     public void send(String channel, String payload) {
         context.modes.checkNotStandby("NOTIFY");
         if (channel.isEmpty()) {
-            throw invalid("channel name cannot be empty");
+            throw SqlErrors.invalidParameter("channel name cannot be empty");
         }
         if (bytes(channel) > CHANNEL_BYTES_MAX) {
-            throw invalid("channel name too long");
+            throw SqlErrors.invalidParameter("channel name too long");
         }
         if (bytes(payload) > PAYLOAD_BYTES_MAX) {
-            throw invalid("payload string too long");
+            throw SqlErrors.invalidParameter("payload string too long");
         }
         var notification = new Notification(context.processId, channel, payload);
         if (sent.contains(notification)) {
@@ -58,9 +57,7 @@ public final class ListenState implements NotificationChannels {
         }
         long total = sentBytes + 3L * Integer.BYTES + bytes(channel) + bytes(payload);
         if (total > SENT_BYTES_MAX) {
-            throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
-                            "too many notifications in the NOTIFY queue")
+            throw SqlErrors.limitExceeded("too many notifications in the NOTIFY queue")
                     .withDetail("One transaction may send " + (SENT_BYTES_MAX >> 20) + " MB.");
         }
         sent.add(notification);
@@ -83,10 +80,6 @@ public final class ListenState implements NotificationChannels {
 
     private static int bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 
     @Override

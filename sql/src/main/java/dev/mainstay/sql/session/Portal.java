@@ -1,8 +1,8 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.txn.RowMoves;
 import java.util.List;
@@ -145,8 +145,7 @@ public final class Portal {
     }
 
     public SqlException cannotRun() {
-        return new SqlException(
-                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal \"" + name + "\" cannot be run");
+        return SqlErrors.wrongState("portal \"" + name + "\" cannot be run");
     }
 
     /// Gives up the portal's snapshot because it is too old. Stored rows stay readable.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
@@ -188,9 +189,7 @@ public final class PortalRows {
 
     private RowBuffer checkScrollable() {
         if (!isScrollable || stored == null) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "cursor can only scan forward")
+            throw SqlErrors.wrongState("cursor can only scan forward")
                     .withHint("Declare it with SCROLL option to enable backward scan.");
         }
         return stored;

@@ -3,9 +3,9 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
 import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -125,7 +125,7 @@ final class PortalRunner {
         }
         int expected = compiled.parameterTypes().size();
         if (arguments.count() != expected) {
-            throw violation(
+            throw SqlErrors.protocolViolation(
                     "bind message supplies "
                             + arguments.count()
                             + " parameters, but prepared statement \""
@@ -156,17 +156,13 @@ final class PortalRunner {
     private static void checkFormats(CompiledStatement compiled, short[] formats) {
         int columns = compiled.columns() == null ? 0 : compiled.columns().size();
         if (formats.length > 1 && formats.length != columns) {
-            throw violation(
+            throw SqlErrors.protocolViolation(
                     "bind message has "
                             + formats.length
                             + " result formats but query has "
                             + columns
                             + " columns");
         }
-    }
-
-    private static SqlException violation(String message) {
-        return new SqlException(SqlState.PROTOCOL_VIOLATION, message);
     }
 
     static @Nullable Object[] read(
@@ -177,18 +173,11 @@ final class PortalRunner {
         }
         @Nullable Object[] values = new @Nullable Object[types.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] = arguments.read(i, type(context, types.get(i)), context.env.formats());
+            values[i] =
+                    arguments.read(
+                            i, context.view().requireType(types.get(i)), context.env.formats());
         }
         return values;
-    }
-
-    private static PgType type(SessionContext context, int oid) {
-        var type = context.view().type(oid);
-        if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
-        }
-        return type;
     }
 
     /// Handles Execute.

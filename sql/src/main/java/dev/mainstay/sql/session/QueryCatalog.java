@@ -3,8 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.routine.RoutineExecutor.Callee;
 import java.util.HashMap;
 import java.util.Map;
@@ -107,8 +106,7 @@ public final class QueryCatalog {
         var first = firstCalls.get(function);
         var body = first != null && first.routine.language().equals("sql") ? first.routine : now;
         if (first == null || body == null) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR,
+            throw SqlErrors.internal(
                     "cache lookup failed for function " + Integer.toUnsignedString(function));
         }
         var old = planned.routine(function);

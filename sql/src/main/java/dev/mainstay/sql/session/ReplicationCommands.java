@@ -1,10 +1,10 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.decode.LogicalDecoder;
 import dev.mainstay.sql.decode.ReplicationCommand;
 import dev.mainstay.sql.decode.ReplicationParser;
 import dev.mainstay.sql.decode.WalSender;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
@@ -13,6 +13,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.support.LsnText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ public final class ReplicationCommands {
                         text("dbname")),
                 Long.toUnsignedString(cluster.id()),
                 (int) position.term(),
-                HistoryReader.shown(position.lsn()),
+                LsnText.of(position.lsn()),
                 context.login.database());
         return "IDENTIFY_SYSTEM";
     }
@@ -99,11 +100,10 @@ public final class ReplicationCommands {
                         .findFirst()
                         .orElse(null);
         if (slot != null && slot.definition().plugin() != null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot use READ_REPLICATION_SLOT with a logical replication slot");
         }
-        var lsn = slot == null || !slot.isKept() ? null : HistoryReader.shown(slot.lsn());
+        var lsn = slot == null || !slot.isKept() ? null : LsnText.of(slot.lsn());
         sendRow(
                 List.of(
                         text("slot_type"),
@@ -142,7 +142,7 @@ public final class ReplicationCommands {
                         text("snapshot_name"),
                         text("output_plugin")),
                 slot.name(),
-                HistoryReader.shown(isLogical ? lsn : 0),
+                LsnText.of(isLogical ? lsn : 0),
                 exporting == null ? null : context.node.transactions().exportSnapshot(exporting),
                 slot.plugin());
         return "CREATE_REPLICATION_SLOT";
@@ -181,8 +181,7 @@ public final class ReplicationCommands {
     }
 
     private static SqlException misplaced(String snapshot, String rule) {
-        return new SqlException(
-                SqlState.INTERNAL_ERROR,
+        return SqlErrors.internal(
                 "CREATE_REPLICATION_SLOT ... (SNAPSHOT '%s') %s".formatted(snapshot, rule));
     }
 
@@ -215,8 +214,7 @@ public final class ReplicationCommands {
         var name = command.slot();
         Supplier<SqlException> lost =
                 () ->
-                        new SqlException(
-                                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        SqlErrors.wrongState(
                                         "cannot read from logical replication slot \""
                                                 + name
                                                 + "\"")

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
@@ -102,8 +103,7 @@ public final class Session implements AutoCloseable {
 
     private void prepare(String name, String text, List<Integer> types) {
         if (context.replication != null) {
-            throw new SqlException(
-                    SqlState.PROTOCOL_VIOLATION,
+            throw SqlErrors.protocolViolation(
                     "extended query protocol not supported in a replication connection");
         }
         activity.run(text);
@@ -114,9 +114,7 @@ public final class Session implements AutoCloseable {
         }
         var sources = context.engine().parse(text, context.client::sendNotice);
         if (sources.size() > 1) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR,
-                    "cannot insert multiple commands into a prepared statement");
+            throw SqlErrors.syntax("cannot insert multiple commands into a prepared statement");
         }
         if (sources.isEmpty()) {
             context.statements.add(name, CompiledStatement.EMPTY, false);

@@ -3,8 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.UserIdentity;
 import dev.mainstay.sql.setting.SettingList;
 import java.util.HashMap;
@@ -133,7 +132,7 @@ public final class SessionIdentity implements UserIdentity {
     @Override
     public void checkNotRestricted(String what) {
         if (isRestricted) {
-            throw denied("cannot " + what + " within security-restricted operation");
+            throw SqlErrors.denied("cannot " + what + " within security-restricted operation");
         }
     }
 
@@ -151,7 +150,7 @@ public final class SessionIdentity implements UserIdentity {
     /// Keeps a SECURITY DEFINER function from assuming the role of its caller.
     private void checkNotOverridden(String parameter) {
         if (roleOverride != 0) {
-            throw denied(
+            throw SqlErrors.denied(
                     "cannot set parameter \"" + parameter + "\" within security-definer function");
         }
     }
@@ -181,7 +180,7 @@ public final class SessionIdentity implements UserIdentity {
         var wanted = role(catalog, name);
         var user = catalog.role(sessionRole());
         if (user == null || !new RolePrivileges(catalog, user).canSetRole(wanted.oid())) {
-            throw denied("permission denied to set role \"" + name + "\"");
+            throw SqlErrors.denied("permission denied to set role \"" + name + "\"");
         }
         roles.put(name, new AssumedRole(wanted.oid(), wanted.isSuperuser()));
     }
@@ -198,22 +197,18 @@ public final class SessionIdentity implements UserIdentity {
         }
         var wanted = role(context.env.freshCatalog(), name);
         if (!loggedIn.wasSuperuser() && wanted.oid() != loggedIn.oid()) {
-            throw denied("permission denied to set session authorization \"" + name + "\"");
+            throw SqlErrors.denied(
+                    "permission denied to set session authorization \"" + name + "\"");
         }
         users.put(name, new AssumedRole(wanted.oid(), wanted.isSuperuser()));
         restoreRole(NONE, isLocal);
         return name;
     }
 
-    private static SqlException denied(String message) {
-        return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
-    }
-
     private static CatalogView.Role role(CatalogView catalog, String name) {
         var role = catalog.role(name);
         if (role == null) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE, "role \"" + name + "\" does not exist");
+            throw SqlErrors.invalidParameter("role \"" + name + "\" does not exist");
         }
         return role;
     }

@@ -2,8 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.BackendSignals;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.service.MemberRequest.SessionReport;
@@ -102,9 +101,7 @@ public final class SessionSignals implements BackendSignals {
         }
         var told = context.env.engine().cluster().ask(member, request);
         if (told.length == 0) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "member \"" + member + "\" does not answer");
+            throw SqlErrors.wrongState("member \"" + member + "\" does not answer");
         }
         return MemberRows.decode(told);
     }
@@ -128,7 +125,7 @@ public final class SessionSignals implements BackendSignals {
         boolean isCancel = signal == Signal.CANCEL;
 
         if (owner != null && owner.isSuperuser()) {
-            throw denied(
+            throw SqlErrors.denied(
                     "must be a superuser to "
                             + (isCancel
                                     ? "cancel superuser query"
@@ -138,15 +135,11 @@ public final class SessionSignals implements BackendSignals {
                 || (owner != null && context.identity.isMemberOf(owner.oid()))) {
             return;
         }
-        throw denied(
+        throw SqlErrors.denied(
                 "must be a member of the role whose %s or member of pg_signal_backend"
                         .formatted(
                                 isCancel
                                         ? "query is being canceled"
                                         : "process is being terminated"));
-    }
-
-    private static SqlException denied(String message) {
-        return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
     }
 }

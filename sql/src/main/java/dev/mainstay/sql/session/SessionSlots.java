@@ -4,6 +4,7 @@ import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.decode.LogicalDecoder;
 import dev.mainstay.sql.decode.SlotChanges;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.MemberRequest.SessionReport;
@@ -303,8 +304,7 @@ public final class SessionSlots implements ReplicationSlots {
 
     private void checkDatabase(Definition slot) {
         if (slot.database() != context.databaseOid) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                     "replication slot \"" + slot.name() + "\" was not created in this database");
         }
     }
@@ -329,8 +329,7 @@ public final class SessionSlots implements ReplicationSlots {
                     try (var view = transactions().store().open(Recency.STRICT)) {
                         slot = StoredSlot.find(view, name).settled(view);
                         if (slot.definition().plugin() == null) {
-                            throw new SqlException(
-                                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            throw SqlErrors.wrongState(
                                     "cannot use physical replication slot for logical decoding");
                         }
                         checkDatabase(slot.definition());
@@ -357,8 +356,7 @@ public final class SessionSlots implements ReplicationSlots {
     public Iterator<@Nullable Object> changes(ChangeRequest request) {
         Supplier<SqlException> lost =
                 () ->
-                        new SqlException(
-                                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        SqlErrors.wrongState(
                                         "can no longer get changes from replication slot \""
                                                 + request.slot()
                                                 + "\"")

@@ -4,6 +4,7 @@ import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.AclPrivilege;
@@ -46,9 +47,7 @@ public final class SessionStartup {
     /// may replicate.
     public void beginReplication(Role role) {
         if (!role.isSuperuser() && !role.replicates()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "must be superuser or replication role to start walsender");
+            throw SqlErrors.denied("must be superuser or replication role to start walsender");
         }
         context.replication = new ReplicationCommands(context);
     }
@@ -57,8 +56,7 @@ public final class SessionStartup {
     private void checkAdmitted(CatalogView catalog, Role role) {
         var database = catalog.currentDatabase();
         if (!database.allowsConnections()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                     "database \"" + database.name() + "\" is not currently accepting connections");
         }
         if (role.isSuperuser()) {
@@ -71,8 +69,7 @@ public final class SessionStartup {
         }
         if (!new RolePrivileges(catalog, role)
                 .has(RolePrivileges.database(database), AclPrivilege.CONNECT, false)) {
-            throw new SqlException(
-                            SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                             "permission denied for database \"" + context.login.database() + "\"")
                     .withDetail("User does not have CONNECT privilege.");
         }

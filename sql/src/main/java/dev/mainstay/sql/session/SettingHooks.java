@@ -1,6 +1,6 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.setting.AsOfSetting;
@@ -35,8 +35,7 @@ public final class SettingHooks implements SessionSettings.Session {
     public @Nullable String show(String name) {
         var setting = SettingList.find(name);
         if (setting != null && !context.identity.canReadSetting(setting.name())) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                     "must be superuser or have privileges of pg_read_all_settings to examine \"%s\""
                             .formatted(name));
         }
@@ -133,9 +132,7 @@ public final class SettingHooks implements SessionSettings.Session {
 
     private void setIdempotencyKey(String key, boolean isLocal) {
         if (!isLocal && !key.isEmpty()) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "ha.idempotency_key names one transaction only")
+            throw SqlErrors.invalidParameter("ha.idempotency_key names one transaction only")
                     .withHint("Use SET LOCAL after BEGIN.");
         }
         // Outside a block the key is ignored, since it would cover only the SET.

@@ -15,8 +15,8 @@ import dev.mainstay.sql.ast.SessionStmt.VariableShowStmt;
 import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.catalog.NewestCatalog;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
@@ -209,8 +209,7 @@ public final class StatementCompiler {
         }
         var fresh = compile(known.source(), known.parameterTypes(), known.variables());
         if (!isSameShape(known.columns(), fresh.columns())) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+            throw SqlErrors.notSupported("cached plan must not change result type");
         }
         return fresh;
     }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ObjectNames;
@@ -41,8 +42,7 @@ final class StatementNames implements ObjectNames {
             if (e.state() != SqlState.UNDEFINED_OBJECT && !e.code().equals("3F000")) {
                 throw e;
             }
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "invalid value for parameter \"%s\": \"%s\"".formatted(setting, name));
         }
     }

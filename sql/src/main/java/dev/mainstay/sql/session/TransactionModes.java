@@ -1,7 +1,9 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.Isolation;
 
 /// The isolation level and the access mode of a session's transaction, and the rules for what they
@@ -114,8 +116,7 @@ public final class TransactionModes {
             }
             checkUnused("transaction read-write mode must be set before any query");
             if (context.role.isStandby()) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                         "cannot set transaction read-write mode during recovery");
             }
         }
@@ -126,15 +127,12 @@ public final class TransactionModes {
     public void importSnapshot(String name) {
         checkUnused("SET TRANSACTION SNAPSHOT must be called before any query");
         if (level() == Isolation.READ_COMMITTED) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "a snapshot-importing transaction must have isolation level SERIALIZABLE or"
                             + " REPEATABLE READ");
         }
         if (!context.node.transactions().importSnapshot(context.transaction(), name)) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "invalid snapshot identifier: \"" + name + "\"");
+            throw SqlErrors.invalidParameter("invalid snapshot identifier: \"" + name + "\"");
         }
         markUsed();
     }
@@ -183,9 +181,7 @@ public final class TransactionModes {
                     "cannot execute " + tag + " in a read-only transaction");
         }
         if (context.role.isStandby()) {
-            throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
-                            "could not serialize access because another node leads now")
+            throw StatementErrors.leaderChanged()
                     .withDetail("This session has become one of a standby.")
                     .withHint("The transaction might succeed if retried on the new leader.");
         }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.setting;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ public final class SessionSettings {
     public String get(String name) {
         var value = value(name);
         if (value == null) {
-            throw SettingList.unknown(name);
+            throw ObjectErrors.noSetting(name);
         }
         return value;
     }
@@ -160,8 +160,7 @@ public final class SessionSettings {
     public void set(String name, List<String> values, boolean isLocal) {
         var setting = SettingList.find(name);
         if (values.size() > 1 && (setting == null || !setting.isList())) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE, "SET " + name + " takes only one argument");
+            throw SqlErrors.invalidParameter("SET " + name + " takes only one argument");
         }
         set(name, setting == null ? String.join(", ", values) : setting.join(values), isLocal);
     }

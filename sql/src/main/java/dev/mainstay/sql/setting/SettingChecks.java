@@ -1,7 +1,7 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.time.DateTimeException;
 
 /// The check hooks of individual settings: they validate a value beyond its type, and normalize it
@@ -19,8 +19,7 @@ final class SettingChecks {
             case "DateStyle" -> DateStyles.read(setting.name(), value, current);
             case "TimeZone", "log_timezone" -> zone(setting, value);
             case AsOfSetting.NAME ->
-                    throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                             "parameter \"ha.as_of\" can be set only for a session");
             case "ha.archive" -> archive(name, value);
             case "ha.min_lsn" -> position(name, value);
@@ -57,8 +56,7 @@ final class SettingChecks {
         try {
             return value.isEmpty() ? value : ArchiveUrl.parse(value).toString();
         } catch (IllegalArgumentException e) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "invalid value for parameter \"" + name + "\": " + e.getMessage());
         }
     }
@@ -103,8 +101,7 @@ final class SettingChecks {
 
     private static String withoutOids(String value) {
         if (!Boolean.FALSE.equals(SettingUnits.parseBoolean(value))) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
+            throw SqlErrors.notSupported("tables declared WITH OIDS are not supported");
         }
         return "off";
     }

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.setting;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.seed.Seed;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -119,11 +117,6 @@ public final class SettingList {
             }
         }
         return name;
-    }
-
-    static SqlException unknown(String name) {
-        return new SqlException(
-                SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
     }
 
     private static Map<String, Setting> load() {

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ValueLimit;
@@ -19,7 +21,7 @@ public final class SettingRules {
     public static long millis(String name, String value) {
         var like = SettingList.find("statement_timeout");
         if (like == null) {
-            throw SettingList.unknown(name);
+            throw ObjectErrors.noSetting(name);
         }
         return Long.parseLong(SettingValueParser.read(like, name, value));
     }
@@ -35,7 +37,7 @@ public final class SettingRules {
     public static String value(String name, Map<String, String> systemValues) {
         var setting = SettingList.find(name);
         if (setting == null) {
-            throw SettingList.unknown(name);
+            throw ObjectErrors.noSetting(name);
         }
         return SettingValueParser.read(
                 setting, name, systemValues.getOrDefault(name, setting.initial()));
@@ -86,9 +88,7 @@ public final class SettingRules {
                     throw fixed(parameter + "cannot be set after connection start");
             case SUPERUSER -> {
                 if (!isSuperuser) {
-                    throw new SqlException(
-                            SqlState.INSUFFICIENT_PRIVILEGE,
-                            "permission denied to set parameter \"" + name + "\"");
+                    throw SqlErrors.denied("permission denied to set parameter \"" + name + "\"");
                 }
             }
             case USER -> {}
@@ -103,7 +103,7 @@ public final class SettingRules {
     /// the prefix `ha.`.
     static void checkCustom(String name) {
         if (name.indexOf('.') < 0) {
-            throw SettingList.unknown(name);
+            throw ObjectErrors.noSetting(name);
         }
         if (name.toLowerCase(Locale.ROOT).startsWith("ha.")) {
             throw invalidName(name).withDetail("\"ha\" is a reserved prefix.");

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.type.Ascii;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -76,7 +77,7 @@ public final class SettingUnits {
             }
             return i;
         }
-        while (i < text.length() && (isDigit(text, i) || text.charAt(i) == '.')) {
+        while (i < text.length() && (Ascii.isDigitAt(text, i) || text.charAt(i) == '.')) {
             i++;
         }
         if (i < text.length() && (text.charAt(i) == 'e' || text.charAt(i) == 'E')) {
@@ -84,18 +85,14 @@ public final class SettingUnits {
             if (sign < text.length() && (text.charAt(sign) == '-' || text.charAt(sign) == '+')) {
                 sign++;
             }
-            if (isDigit(text, sign)) {
+            if (Ascii.isDigitAt(text, sign)) {
                 i = sign;
-                while (isDigit(text, i)) {
+                while (Ascii.isDigitAt(text, i)) {
                     i++;
                 }
             }
         }
         return i;
-    }
-
-    private static boolean isDigit(String text, int i) {
-        return i < text.length() && text.charAt(i) >= '0' && text.charAt(i) <= '9';
     }
 
     private static double parseNumber(String number, boolean isWhole) {

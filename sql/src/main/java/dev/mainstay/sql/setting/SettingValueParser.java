@@ -1,7 +1,7 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class SettingValueParser {
     private static String bool(String name, String text) {
         var value = SettingUnits.parseBoolean(text);
         if (value == null) {
-            throw invalid("parameter \"" + name + "\" requires a Boolean value");
+            throw SqlErrors.invalidParameter("parameter \"" + name + "\" requires a Boolean value");
         }
         return value ? "on" : "off";
     }
@@ -65,7 +65,7 @@ final class SettingValueParser {
     private static SqlException outside(
             Setting setting, String name, String value, String min, String max) {
         var unit = setting.unit() == null ? "" : " " + setting.unit();
-        return invalid(
+        return SqlErrors.invalidParameter(
                 value
                         + unit
                         + " is outside the valid range for parameter \""
@@ -129,10 +129,7 @@ final class SettingValueParser {
     }
 
     static SqlException invalidValue(String name, String value) {
-        return invalid("invalid value for parameter \"" + name + "\": \"" + value + "\"");
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+        return SqlErrors.invalidParameter(
+                "invalid value for parameter \"" + name + "\": \"" + value + "\"");
     }
 }

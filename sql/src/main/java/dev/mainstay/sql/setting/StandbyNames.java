@@ -1,8 +1,8 @@
 package dev.mainstay.sql.setting;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import java.util.Locale;
 
@@ -83,8 +83,7 @@ public record StandbyNames(boolean isAny, int count, List<String> names) {
             }
             int count = number.length() > 9 ? Integer.MAX_VALUE : Integer.parseInt(number);
             if (count == 0) {
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
+                throw SqlErrors.invalidParameter(
                         "number of synchronous standbys (0) must be greater than zero");
             }
             return new StandbyNames(isAny, count, names);

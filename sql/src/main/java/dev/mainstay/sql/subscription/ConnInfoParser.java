@@ -1,7 +1,7 @@
 package dev.mainstay.sql.subscription;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,8 +48,7 @@ final class ConnInfoParser {
     }
 
     static SqlException invalid(String reason) {
-        return new SqlException(
-                SqlState.SYNTAX_ERROR, "invalid connection string syntax: " + reason);
+        return SqlErrors.syntax("invalid connection string syntax: " + reason);
     }
 
     private void readPairs() {

@@ -58,11 +58,6 @@ public final class SubscriptionStore {
         this.subscription = subscription;
     }
 
-    /// Formats an LSN as `pg_lsn` does.
-    public static String text(long lsn) {
-        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
-    }
-
     public Origin origin() {
         return origin(transaction.get(key(ORIGIN)));
     }

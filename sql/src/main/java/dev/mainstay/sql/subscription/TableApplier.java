@@ -8,8 +8,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
@@ -86,7 +85,7 @@ public final class TableApplier implements AutoCloseable {
             }
         }
         if (!missing.isEmpty()) {
-            throw unfit(
+            throw SqlErrors.wrongState(
                     "logical replication target relation \"%s\" is missing replicated column%s: %s"
                             .formatted(
                                     shownName,
@@ -99,8 +98,7 @@ public final class TableApplier implements AutoCloseable {
     /// Throws 42809 unless changes can be applied to the relation.
     public static void checkKind(Relation relation, String schema) {
         if (!relation.kind().isTable() || relation.oid() == BuiltInObjects.ETCD_KEYS) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "cannot use relation \"%s.%s\" as logical replication target"
                             .formatted(schema, relation.name()));
         }
@@ -172,7 +170,7 @@ public final class TableApplier implements AutoCloseable {
         index = index == null ? table.primary() : index;
         if (index == null) {
             if (!remote.isIdentityFull()) {
-                throw unfit(
+                throw SqlErrors.wrongState(
                         "logical replication target relation \""
                                 + remote.text()
                                 + "\" has neither REPLICA IDENTITY index nor PRIMARY KEY and"
@@ -187,7 +185,7 @@ public final class TableApplier implements AutoCloseable {
         if (key.stream()
                 .anyMatch(i ->
                         i < 0 || !(remote.isIdentityFull() || remote.columns().get(i).isKey()))) {
-            throw unfit(
+            throw SqlErrors.wrongState(
                     "publisher did not send replica identity column expected by the logical"
                             + " replication target relation \""
                             + remote.text()
@@ -218,10 +216,6 @@ public final class TableApplier implements AutoCloseable {
             formats.names().checkDomain(type.oid(), value);
         }
         return value;
-    }
-
-    private static SqlException unfit(String message) {
-        return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
     }
 
     @Override

@@ -68,7 +68,7 @@ final class ExtensionTables {
                     request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', AclItems.array(texts));
         }
         for (var relation : request.catalog().relations()) {
-            if (Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0) {
+            if (CatalogKeys.isBuiltIn(relation.oid())) {
                 initialPrivileges(
                         request,
                         relation.oid(),

@@ -120,10 +120,6 @@ public final class ObjectDependencies {
         return new ObjectAddress(BuiltInObjects.CLASS_TYPE, oid, 0);
     }
 
-    private static boolean isUsers(int oid) {
-        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0;
-    }
-
     private void add(ObjectAddress dependent, ObjectAddress on, DependencyType type) {
         edges.add(new Edge(dependent, on, type));
     }
@@ -137,7 +133,7 @@ public final class ObjectDependencies {
 
     private void onType(ObjectAddress dependent, int type) {
         var used = catalog.type(type);
-        if (used == null || !isUsers(type)) {
+        if (used == null || !CatalogKeys.isUserDefined(type)) {
             return;
         }
         // A use of an array type depends on the element type, which is the one that users know.
@@ -146,7 +142,7 @@ public final class ObjectDependencies {
 
     private void onSignature(ObjectAddress dependent, int function, int... types) {
         Arrays.stream(types).distinct().forEach(type -> onType(dependent, type));
-        if (isUsers(function) || ExtensionMembers.find(function) != null) {
+        if (CatalogKeys.isUserDefined(function) || ExtensionMembers.find(function) != null) {
             add(dependent, procedure(function), DependencyType.NORMAL);
         }
     }
@@ -397,7 +393,7 @@ public final class ObjectDependencies {
         var self = relation(index.oid(), 0);
         for (var part : index.parts()) {
             onCollation(self, part.collation());
-            if (isUsers(part.operatorClass())) {
+            if (CatalogKeys.isUserDefined(part.operatorClass())) {
                 add(
                         self,
                         new ObjectAddress(

@@ -74,7 +74,7 @@ final class RelationTables {
         var catalog = request.catalog();
         RelationKind kind = relation.kind();
         boolean hasRows = kind == RelationKind.TABLE || kind == RelationKind.MATERIALIZED_VIEW;
-        boolean isSystem = Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0;
+        boolean isSystem = CatalogKeys.isBuiltIn(relation.oid());
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, relation.oid(), 0);
         var sizes = request.env().engine().sizes();
         var size = hasRows ? sizes.size(relation) : TableSizes.UNKNOWN;

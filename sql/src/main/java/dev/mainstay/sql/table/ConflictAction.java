@@ -1,8 +1,10 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -108,9 +110,7 @@ final class ConflictAction {
             if (row != null
                     && row.revision() != 0
                     && (visible == null || visible.revision() != row.revision())) {
-                throw new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
-                        "could not serialize access due to concurrent update");
+                throw StatementErrors.concurrentUpdate();
             }
         }
         if (transaction.isolation() == Isolation.SERIALIZABLE) {
@@ -138,8 +138,7 @@ final class ConflictAction {
         if (row == null) {
             // The row was deleted just now. We hold the locks of its unique entries, so it cannot
             // come back.
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
+            throw SqlErrors.serializationFailure(
                     "could not serialize access due to concurrent delete");
         }
         transaction.readSet().expectRevision(key, row.revision());

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -84,8 +85,7 @@ final class ConstraintViolations {
     }
 
     private SqlException denied(String violation) {
-        return new SqlException(
-                SqlState.INSUFFICIENT_PRIVILEGE, violation + " for table \"" + table.name() + "\"");
+        return SqlErrors.denied(violation + " for table \"" + table.name() + "\"");
     }
 
     /// @param partition this table or one of its ancestors
@@ -109,8 +109,7 @@ final class ConstraintViolations {
                         .findFirst();
         return inherited.isEmpty()
                 ? partition(table, row)
-                : new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
+                : SqlErrors.notSupported(
                                 "moving row to another partition during a BEFORE FOR EACH ROW"
                                         + " trigger is not supported")
                         .withDetail(
@@ -171,8 +170,7 @@ final class ConstraintViolations {
 
     /// Returns the error for a deferrable constraint that ON CONFLICT would use as an arbiter.
     SqlException noArbiter(Index index) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        return SqlErrors.wrongState(
                         "ON CONFLICT does not support deferrable unique constraints/exclusion"
                                 + " constraints as arbiters")
                 .about(schema(), table.name(), null, null, index.name());

@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.table.EventQueue.Action;
 import dev.mainstay.sql.table.EventQueue.Identity;
@@ -52,18 +51,7 @@ final class DeferrableKeys {
     }
 
     static Constraint constraint(Relation table, Index index) {
-        return Objects.requireNonNull(findConstraint(table, index), index.name());
-    }
-
-    /// Returns the constraint that an index enforces, or null.
-    static @Nullable Constraint findConstraint(Relation table, Index index) {
-        for (var constraint : table.constraints()) {
-            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
-                    && constraint.index() == index.oid()) {
-                return constraint;
-            }
-        }
-        return null;
+        return Objects.requireNonNull(table.constraintOf(index), index.name());
     }
 
     /// Throws 23505 if two rows have the key. First waits for concurrent checks of the same key,

@@ -8,8 +8,8 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.kind.TypeKind;
@@ -36,7 +36,7 @@ final class FixedSnapshotScans {
     }
 
     private static void expect(Relation table, int storage, Transaction transaction) {
-        boolean isBuiltIn = Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) < 0;
+        boolean isBuiltIn = CatalogKeys.isBuiltIn(table.oid());
         if (isBuiltIn || transaction.privateRanges().contains(TableLayout.prefix(storage))) {
             return;
         }
@@ -116,8 +116,7 @@ final class FixedSnapshotScans {
     }
 
     static SqlException rewritten(Relation table) {
-        return new SqlException(
-                SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                 "could not serialize access due to a rewrite of table \"%s\""
                         .formatted(table.name()));
     }

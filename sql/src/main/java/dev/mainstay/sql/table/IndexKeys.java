@@ -2,8 +2,8 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.index.TokenIndex;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -67,8 +67,7 @@ public class IndexKeys {
 
     /// Returns the error for keys that this node would compute differently from the stored ones.
     private SqlException otherCollatorVersion() {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        return SqlErrors.wrongState(
                         "index \"%s\" was built with another version of its collation"
                                 .formatted(index.name()))
                 .withDetail("This node has another version of ICU, and can only read the table.")
@@ -213,8 +212,7 @@ public class IndexKeys {
     /// Returns a key that is to be stored or locked, or throws 54000 if it is too large.
     byte[] checked(KeyBuilder key) {
         if (key.length() > KEY_BYTES_MAX) {
-            throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                             "index row requires %d bytes, maximum size is %d"
                                     .formatted(key.length(), KEY_BYTES_MAX))
                     .withHint("Consider an index on an MD5 hash of the value.");

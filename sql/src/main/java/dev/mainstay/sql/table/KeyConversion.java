@@ -83,7 +83,7 @@ final class KeyConversion {
         int to = base(parent);
         return from == to
                 || switch (to) {
-                    case Oids.INT2, Oids.INT4, Oids.INT8, Oids.NUMERIC -> isInteger(from);
+                    case Oids.INT2, Oids.INT4, Oids.INT8, Oids.NUMERIC -> Oids.isInteger(from);
                     case Oids.TEXT, Oids.VARCHAR ->
                             from == Oids.TEXT || from == Oids.VARCHAR || from == Oids.BPCHAR;
                     case Oids.FLOAT8 ->
@@ -92,10 +92,6 @@ final class KeyConversion {
                     case Oids.DATE -> from == Oids.TIMESTAMP;
                     default -> false;
                 };
-    }
-
-    private static boolean isInteger(int type) {
-        return type == Oids.INT2 || type == Oids.INT4 || type == Oids.INT8;
     }
 
     private int base(PgType type) {

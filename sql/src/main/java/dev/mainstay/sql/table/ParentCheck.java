@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -246,7 +247,7 @@ final class ParentCheck {
             if (transaction.getNewest(entry) == null) {
                 checkSameParent(parent, index, entry, null);
                 if (isIndexNewer && hadParent(parent, index, entry)) {
-                    throw concurrentUpdate();
+                    throw StatementErrors.concurrentUpdate();
                 }
                 return false;
             }
@@ -314,7 +315,7 @@ final class ParentCheck {
             TableLayout parent, IndexKeys index, byte[] entry, byte @Nullable [] owner) {
         var seen = execution.transaction().writerLocks().inFixedSnapshot(entry);
         if (seen != null && !Arrays.equals(owner, owner(parent, index, entry, seen))) {
-            throw concurrentUpdate();
+            throw StatementErrors.concurrentUpdate();
         }
     }
 
@@ -325,14 +326,8 @@ final class ParentCheck {
         if (seen != null
                 && !seen.isSame(transaction.getNewest(key))
                 && transaction.moves().find(key, seen.revision()) != null) {
-            throw concurrentUpdate();
+            throw StatementErrors.concurrentUpdate();
         }
-    }
-
-    private static SqlException concurrentUpdate() {
-        return new SqlException(
-                SqlState.T_R_SERIALIZATION_FAILURE,
-                "could not serialize access due to concurrent update");
     }
 
     /// Searches a fixed snapshot, which lacks the index, for a parent that is gone by now.

@@ -7,8 +7,7 @@ import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
@@ -90,7 +89,7 @@ final class ReplicaIdentityChecks {
                 .anyMatch(member ->
                         !identity.containsAll(
                                 own(table, member, filterColumns(member), catalog)))) {
-            throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, refusal)
+            throw SqlErrors.invalidColumnReference(refusal)
                     .withDetail(
                             "Column used in the publication WHERE expression is not part of the"
                                     + " replica identity.");
@@ -98,14 +97,13 @@ final class ReplicaIdentityChecks {
         if (members.stream()
                 .map(member -> own(table, member, member.columns(), catalog))
                 .anyMatch(list -> !list.isEmpty() && (isFull || !list.containsAll(identity)))) {
-            throw new SqlException(SqlState.INVALID_COLUMN_REFERENCE, refusal)
+            throw SqlErrors.invalidColumnReference(refusal)
                     .withDetail(
                             "Column list used by the publication does not cover the replica"
                                     + " identity.");
         }
         if (!covering.isEmpty() && identity.isEmpty() && !isFull) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "%s because it does not have a replica identity and publishes %s"
                                     .formatted(refusal, isUpdate ? "updates" : "deletes"))
                     .withHint(

@@ -5,8 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -263,8 +262,7 @@ final class ResultTable {
     private @Nullable Object @Nullable [] move(
             byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
         if (root.step != null && root.step.conflict() != null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED, "invalid ON UPDATE specification")
+            throw SqlErrors.notSupported("invalid ON UPDATE specification")
                     .withDetail(
                             "The result tuple would appear in a different partition than the"
                                     + " original tuple.");

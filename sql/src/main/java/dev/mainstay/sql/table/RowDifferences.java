@@ -6,8 +6,8 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.spill.KeySorter;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.support.MessageDigests;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class RowDifferences implements AutoCloseable {
     private final TableWriter writer;
     private final TableLayout layout;
     private final Transaction transaction;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = MessageDigests.sha256();
     private final KeySorter all;
 
     /// The new rows that are not stored. They wait until the deletes have freed their unique keys.
@@ -60,14 +60,6 @@ final class RowDifferences implements AutoCloseable {
         this.transaction = transaction;
         all = new KeySorter(memory);
         missing = new KeySorter(memory);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has it", e);
-        }
     }
 
     void addNew(@Nullable Object[] row) {

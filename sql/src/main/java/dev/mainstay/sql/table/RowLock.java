@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Recheck;
@@ -100,9 +101,7 @@ final class RowLock implements AutoCloseable {
             found = follow(row[keyColumn + 1] instanceof Long revision ? revision : 0, strength);
         }
         if ((found == LockResult.CHANGED || found == LockResult.DELETED) && hasFixedSnapshot()) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
-                    "could not serialize access due to concurrent update");
+            throw StatementErrors.concurrentUpdate();
         }
         return found;
     }

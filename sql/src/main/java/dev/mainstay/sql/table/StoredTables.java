@@ -7,8 +7,8 @@ import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StatementMemory;
@@ -174,8 +174,7 @@ public final class StoredTables implements TableAccess {
     private ScanSource beginScan(Relation table, @Nullable Index index, Execution execution) {
         boolean isPast = PastTable.revision(table, execution.catalog()) != 0;
         if (!table.isPopulated()) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "materialized view \"" + table.name() + "\" has not been populated")
                     .withHint("Use the REFRESH MATERIALIZED VIEW command.");
         }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.ColumnMap;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Trigger;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -276,8 +277,7 @@ final class TableTriggers {
             isSame = result.types().get(i).oid() == types.get(i).oid();
         }
         if (!isSame) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "returned row structure does not match the structure of the triggering"
                                     + " table")
                     .withDetail(difference(result));

@@ -94,7 +94,7 @@ final class TableWriter {
             // The copy that a concurrent REINDEX builds leaves the constraint to the original.
             boolean isConstraint =
                     (index.isDeferrable() || index.isExclusion())
-                            && DeferrableKeys.findConstraint(layout.table(), index) != null;
+                            && layout.table().constraintOf(index) != null;
             if (index.isValid() || (isConstraint && index.isUnique())) {
                 indexes.add(
                         index.isBtree() ? btrees++ : indexes.size(),

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.function.TriggerCalls;
@@ -83,8 +82,7 @@ final class TransitionRows implements TriggerCalls.TransitionTables {
         @Nullable Object @Nullable [] row = reader.next();
         if (row == null) {
             // A cursor may outlive the trigger that has opened it.
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                     "a transition table cannot be read after its statement has ended");
         }
         return row[0];

@@ -14,10 +14,9 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.support.MessageDigests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -158,14 +157,10 @@ final class IdempotentAttempts {
     }
 
     private static TxnId id(String key, int number) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            digest.update((PURPOSE + '/' + number + '/').getBytes(StandardCharsets.UTF_8));
-            var hash = ByteBuffer.wrap(digest.digest(key.getBytes(StandardCharsets.UTF_8)));
-            // The high half is never 0, which tells these ids from those that nodes generate.
-            return new TxnId(hash.getLong() | 1, hash.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
+        var digest = MessageDigests.sha256();
+        digest.update((PURPOSE + '/' + number + '/').getBytes(StandardCharsets.UTF_8));
+        var hash = ByteBuffer.wrap(digest.digest(key.getBytes(StandardCharsets.UTF_8)));
+        // The high half is never 0, which tells these ids from those that nodes generate.
+        return new TxnId(hash.getLong() | 1, hash.getLong());
     }
 }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -63,8 +62,7 @@ public final class LargeObjectDescriptors {
     public Descriptor get(int number) {
         var descriptor = open.get(number);
         if (descriptor == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "invalid large-object descriptor: " + number);
+            throw SqlErrors.undefinedObject("invalid large-object descriptor: " + number);
         }
         return descriptor;
     }

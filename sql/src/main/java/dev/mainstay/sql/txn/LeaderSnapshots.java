@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
@@ -108,9 +108,7 @@ public final class LeaderSnapshots {
     }
 
     private static SqlException stale() {
-        return new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
-                        "could not serialize access because another node leads now")
+        return StatementErrors.leaderChanged()
                 .withDetail("A statement may have missed what the new leader had committed.")
                 .withHint("The transaction might succeed if retried.");
     }

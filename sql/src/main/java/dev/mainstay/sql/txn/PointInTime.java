@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -34,8 +35,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
     long revision(ReadView view) {
         if (!isReachedBy(view.position())
                 && (isLsn || value > ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "cannot read as of " + text + ", which is in the future");
         }
         var history = view.history();

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
@@ -282,8 +281,7 @@ final class PrivateRange {
 
     private static void check(boolean isStored) {
         if (!isStored) {
-            throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
+            throw SqlErrors.serializationFailure(
                             "could not serialize access because the transaction was given up")
                     .withDetail("Its node had lost touch with the leader.");
         }

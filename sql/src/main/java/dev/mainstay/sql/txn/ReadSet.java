@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.RowLockMode;
@@ -96,15 +96,13 @@ public final class ReadSet {
 
     /// Returns the 40001 error for a concurrent "update" or "delete".
     static SqlException concurrentChange(String change) {
-        return new SqlException(
-                SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                 "could not serialize access due to concurrent " + change);
     }
 
     /// The error of a SERIALIZABLE transaction whose reads another transaction has overwritten.
     static SqlException readsChanged() {
-        return new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                         "could not serialize access due to read/write dependencies among"
                                 + " transactions")
                 .withHint("The transaction might succeed if retried.");

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -33,8 +33,7 @@ final class ReusedKeys {
     }
 
     static SqlException keyWasFreed() {
-        return new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                         "could not serialize access because the key was freed by a concurrent"
                                 + " transaction")
                 .withHint("The transaction might succeed if retried.");

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.RowPosition;
@@ -63,8 +62,7 @@ public final class RowMoves {
         /// follows it there.
         public void checkSamePartition() {
             if (Arrays.equals(to, OTHER_PARTITION)) {
-                throw new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
+                throw SqlErrors.serializationFailure(
                         "tuple to be locked was already moved to another partition due to"
                                 + " concurrent update");
             }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.spill.SpillCursor;
 import dev.mainstay.sql.spill.SpillMap;
@@ -59,7 +59,7 @@ final class WriteBuffer {
     }
 
     static SqlException tooLarge() {
-        return new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction changes too much")
+        return SqlErrors.limitExceeded("the transaction changes too much")
                 .withDetail(
                         ("Until the upgrade is finished, one transaction may write %d MB to tables"
                                         + " that existed before it.")

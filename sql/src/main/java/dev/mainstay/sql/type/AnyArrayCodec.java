@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 
 /// The codec of anyarray, for catalog columns whose element type differs from row to row, such as
 /// `pg_attribute.attmissingval`. A value knows its element type, but its text and bytes do not, so
@@ -13,8 +13,7 @@ final class AnyArrayCodec implements Codec {
     }
 
     private static SqlException noInput() {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED, "cannot accept a value of type anyarray");
+        return SqlErrors.notSupported("cannot accept a value of type anyarray");
     }
 
     @Override
@@ -45,8 +44,7 @@ final class AnyArrayCodec implements Codec {
     @Override
     public int compare(Object a, Object b, Collator collator) {
         if (((PgArray) a).elementType().oid() != ((PgArray) b).elementType().oid()) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH, "cannot compare arrays of different element types");
+            throw SqlErrors.typeMismatch("cannot compare arrays of different element types");
         }
         return of(a).compare(a, b, collator);
     }

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -40,7 +42,7 @@ public record ArrayCodec(PgType element) implements Codec {
         try {
             return read(ByteBuffer.wrap(binary), typmod, false);
         } catch (BufferUnderflowException e) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
     }
 
@@ -67,7 +69,7 @@ public record ArrayCodec(PgType element) implements Codec {
             // Each element needs at least its four-byte length, so a bad count cannot cause a large
             // allocation.
             if (count > in.remaining()) {
-                throw BinaryInput.tooShort();
+                throw StatementErrors.messageTooShort();
             }
         }
         @Nullable Object[] elements = new @Nullable Object[(int) count];
@@ -96,8 +98,7 @@ public record ArrayCodec(PgType element) implements Codec {
         }
         if (BinaryInput.isOtherType(oid, element)) {
             var other = Types.of(oid);
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "binary data has array element type %d (%s) instead of expected %d (%s)"
                             .formatted(
                                     oid,

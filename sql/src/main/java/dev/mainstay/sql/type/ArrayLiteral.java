@@ -1,8 +1,9 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +114,7 @@ final class ArrayLiteral {
             }
             at = Ascii.skipSpace(text, at + 1);
             if (last < first) {
-                throw new SqlException(
-                        SqlState.ARRAY_ELEMENT_ERROR,
-                        "upper bound cannot be less than lower bound");
+                throw SqlErrors.arraySubscript("upper bound cannot be less than lower bound");
             }
             lower.add(first);
             sizes.add((int) Math.min((long) last - first + 1, Integer.MAX_VALUE));
@@ -272,10 +271,7 @@ final class ArrayLiteral {
     }
 
     static SqlException tooManyDimensions(int dimensions) {
-        return new SqlException(
-                SqlState.PROGRAM_LIMIT_EXCEEDED,
-                "number of array dimensions (%d) exceeds the maximum allowed (%d)"
-                        .formatted(dimensions, MAX_DIMENSIONS));
+        return ValueErrors.tooManyDimensions(dimensions, MAX_DIMENSIONS);
     }
 
     private SqlException unexpected(char c) {
@@ -287,9 +283,7 @@ final class ArrayLiteral {
     }
 
     private SqlException malformed(String detail) {
-        return new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION,
-                        "malformed array literal: \"" + text + "\"")
+        return SqlErrors.invalidText("malformed array literal: \"" + text + "\"")
                 .withDetail(detail);
     }
 }

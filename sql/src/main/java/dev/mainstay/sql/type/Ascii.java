@@ -59,4 +59,9 @@ public final class Ascii {
         }
         return text.substring(start, end);
     }
+
+    /// Returns true if the text has a digit at the index, which may lie behind its end.
+    public static boolean isDigitAt(String text, int index) {
+        return index < text.length() && isDigit(text.charAt(index));
+    }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedText;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,7 +22,7 @@ public final class BinaryInput {
     /// Wraps `binary`, and throws unless it has exactly `size` bytes.
     public static ByteBuffer fixed(byte[] binary, int size) {
         if (binary.length != size) {
-            throw binary.length < size ? tooShort() : malformed();
+            throw binary.length < size ? StatementErrors.messageTooShort() : malformed();
         }
         return ByteBuffer.wrap(binary);
     }
@@ -33,10 +34,6 @@ public final class BinaryInput {
         return oid != expected.oid()
                 && Integer.compareUnsigned(oid, Oids.FIRST_USER_OID) < 0
                 && expected.oid() < Oids.FIRST_USER_OID;
-    }
-
-    public static SqlException tooShort() {
-        return new SqlException(SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
     }
 
     public static SqlException malformed() {
@@ -54,7 +51,7 @@ public final class BinaryInput {
             return null;
         }
         if (length < 0 || length > in.remaining()) {
-            throw tooShort();
+            throw StatementErrors.messageTooShort();
         }
         var bytes = new byte[length];
         in.get(bytes);

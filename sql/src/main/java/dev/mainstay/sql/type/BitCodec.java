@@ -1,7 +1,9 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
@@ -41,8 +43,7 @@ public final class BitCodec implements Codec {
         if (isHex ? HexFormat.isHexDigit(c) : c == '0' || c == '1') {
             return HexFormat.fromHexDigit(c);
         }
-        throw new SqlException(
-                SqlState.INVALID_TEXT_REPRESENTATION,
+        throw SqlErrors.invalidText(
                 "\"%s\" is not a valid %s digit"
                         .formatted(
                                 Character.toString(text.codePointAt(at)),
@@ -84,7 +85,7 @@ public final class BitCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length < 4) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         var in = ByteBuffer.wrap(binary);
         int length = in.getInt();
@@ -97,7 +98,7 @@ public final class BitCodec implements Codec {
         var bytes = new byte[Math.min(BitString.byteCount(length), in.remaining())];
         in.get(bytes);
         if (in.hasRemaining() || bytes.length < BitString.byteCount(length)) {
-            throw in.hasRemaining() ? BinaryInput.malformed() : BinaryInput.tooShort();
+            throw in.hasRemaining() ? BinaryInput.malformed() : StatementErrors.messageTooShort();
         }
         // Resizing clears the padding bits after the end.
         return new BitString(bytes.length * 8, bytes).resize(length);
@@ -115,10 +116,5 @@ public final class BitCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return ((BitString) a).compareTo((BitString) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

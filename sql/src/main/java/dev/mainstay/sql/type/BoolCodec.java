@@ -43,9 +43,4 @@ final class BoolCodec implements Codec {
     public int compare(Object a, Object b) {
         return Boolean.compare((boolean) a, (boolean) b);
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.memory.NodeHeap;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +30,7 @@ public final class BytesCodec implements Codec {
             }
             int high = digit(text, i);
             if (i + 1 == text.length()) {
-                throw invalid("invalid hexadecimal data: odd number of digits");
+                throw SqlErrors.invalidParameter("invalid hexadecimal data: odd number of digits");
             }
             bytes[count++] = (byte) (high << 4 | digit(text, i + 1));
             i += 2;
@@ -50,16 +49,12 @@ public final class BytesCodec implements Codec {
     private static int digit(String text, int at) {
         char c = text.charAt(at);
         if (!HexFormat.isHexDigit(c)) {
-            throw invalid(
+            throw SqlErrors.invalidParameter(
                     "invalid hexadecimal digit: \""
                             + Character.toString(text.codePointAt(at))
                             + "\"");
         }
         return HexFormat.fromHexDigit(c);
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 
     /// `\\` is a backslash, `\ooo` a byte in octal, anything else itself.
@@ -80,9 +75,7 @@ public final class BytesCodec implements Codec {
                                         | (in[i + 3] - '0'));
                 i += 3;
             } else {
-                throw new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION,
-                        "invalid input syntax for type bytea");
+                throw SqlErrors.invalidText("invalid input syntax for type bytea");
             }
         }
         return first(in, count);
@@ -137,10 +130,5 @@ public final class BytesCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return ((Bytes) a).compareTo((Bytes) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

@@ -42,8 +42,11 @@ public interface Codec {
     /// `1.00`).
     int compare(Object a, Object b);
 
-    /// Returns the same hash for all values that [#compare] finds equal.
-    int hash(Object value);
+    /// Returns the same hash for all values that [#compare] finds equal. The default suits values
+    /// whose `equals` agrees with [#compare].
+    default int hash(Object value) {
+        return value.hashCode();
+    }
 
     /// Compares with the texts in the values ordered by a collator.
     default int compare(Object a, Object b, Collator collator) {

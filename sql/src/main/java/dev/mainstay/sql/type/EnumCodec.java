@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -32,8 +31,7 @@ public final class EnumCodec implements Codec {
     public Object parse(String text, int typmod, Formats formats) {
         var value = byLabel.get(text);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.INVALID_TEXT_REPRESENTATION,
+            throw SqlErrors.invalidText(
                     "invalid input value for enum " + type + ": \"" + text + "\"");
         }
         return value;

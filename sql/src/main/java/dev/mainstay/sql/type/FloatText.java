@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -72,8 +72,7 @@ final class FloatText {
     }
 
     private static SqlException outOfRange(String number, Kind kind) {
-        return new SqlException(
-                SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+        return SqlErrors.numberOutOfRange(
                 "\"" + number + "\" is out of range for type " + kind.type);
     }
 

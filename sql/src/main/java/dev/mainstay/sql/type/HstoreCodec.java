@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.memory.CheckedText;
 import java.nio.ByteBuffer;
@@ -51,8 +51,7 @@ final class HstoreCodec implements Codec {
         for (int i = 0; i < count; i++) {
             var key = text(in);
             if (key == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for hstore key");
+                throw SqlErrors.nullNotAllowed("null value not allowed for hstore key");
             }
             pairs.add(key, text(in));
         }
@@ -64,7 +63,7 @@ final class HstoreCodec implements Codec {
 
     private static int number(ByteBuffer in) {
         if (in.remaining() < Integer.BYTES) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         return in.getInt();
     }
@@ -75,7 +74,7 @@ final class HstoreCodec implements Codec {
             return null;
         }
         if (length > in.remaining()) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         var bytes = new byte[length];
         in.get(bytes);
@@ -114,10 +113,5 @@ final class HstoreCodec implements Codec {
         return a.equals(b)
                 ? 0
                 : Arrays.compareUnsigned(((Hstore) a).sortKey(), ((Hstore) b).sortKey());
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 
 /// Parses the text form of `hstore`, such as `a=>1, "b c"=>NULL`. As in PostgreSQL 15, a syntax
 /// error has the SQLSTATE XX000.
@@ -89,8 +89,7 @@ final class HstoreLiteral {
     }
 
     private SqlException unexpected() {
-        return new SqlException(
-                SqlState.INTERNAL_ERROR,
+        return SqlErrors.internal(
                 at == text.length()
                         ? "Unexpected end of string"
                         : "Syntax error near \"%s\" at position %d"

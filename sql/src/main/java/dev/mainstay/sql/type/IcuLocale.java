@@ -5,8 +5,7 @@ import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.Normalizer2;
 import com.ibm.icu.text.RawCollationKey;
 import com.ibm.icu.util.ULocale;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.memory.NodeHeap;
 import java.util.Arrays;
 import java.util.Map;
@@ -34,8 +33,7 @@ public final class IcuLocale {
             Arrays.setAll(collators, _ -> collator.cloneAsThawed().freeze());
             version = collator.getVersion().toString().replaceFirst("(\\.0){1,2}$", "");
         } catch (IllegalArgumentException | UnsupportedOperationException e) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "could not open collator for locale \"%s\": U_ILLEGAL_ARGUMENT_ERROR"
                                     .formatted(name))
                     .withDetail(String.valueOf(e.getMessage()));

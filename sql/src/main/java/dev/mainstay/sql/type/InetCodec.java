@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -22,9 +23,7 @@ final class InetCodec implements Codec {
             throw InputErrors.invalidSyntax(isCidr ? "cidr" : "inet", text);
         }
         if (isCidr && !value.isNetwork()) {
-            throw new SqlException(
-                            SqlState.INVALID_TEXT_REPRESENTATION,
-                            "invalid cidr value: \"" + text + "\"")
+            throw SqlErrors.invalidText("invalid cidr value: \"" + text + "\"")
                     .withDetail("Value has bits set to right of mask.");
         }
         return value;
@@ -78,10 +77,5 @@ final class InetCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return ((Inet) a).compareTo((Inet) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

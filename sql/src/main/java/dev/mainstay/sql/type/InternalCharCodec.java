@@ -62,9 +62,4 @@ final class InternalCharCodec implements Codec {
     public int compare(Object a, Object b) {
         return ((String) a).compareTo((String) b);
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

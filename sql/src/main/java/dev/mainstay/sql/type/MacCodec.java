@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.List;
@@ -78,8 +78,7 @@ final class MacCodec implements Codec {
             for (int i = 1; i <= 6; i++) {
                 var octet = new BigInteger(match.group(i).replaceFirst("0[xX]", "0"), 16);
                 if (octet.signum() < 0 || octet.bitLength() > Byte.SIZE) {
-                    throw new SqlException(
-                            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                    throw SqlErrors.numberOutOfRange(
                             "invalid octet value in \"macaddr\" value: \"" + text + "\"");
                 }
                 value = value << 8 | octet.intValue();
@@ -118,7 +117,9 @@ final class MacCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length != size) {
-            throw binary.length < size ? BinaryInput.tooShort() : BinaryInput.malformed();
+            throw binary.length < size
+                    ? StatementErrors.messageTooShort()
+                    : BinaryInput.malformed();
         }
         long value = 0;
         for (byte b : binary) {
@@ -141,10 +142,5 @@ final class MacCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return Long.compareUnsigned((long) a, (long) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

@@ -130,9 +130,4 @@ final class MoneyCodec implements Codec {
     public int compare(Object a, Object b) {
         return Long.compare((long) a, (long) b);
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

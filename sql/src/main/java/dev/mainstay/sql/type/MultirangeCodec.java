@@ -2,8 +2,9 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -86,9 +87,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
     }
 
     private static SqlException malformed(String text, String detail) {
-        return new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION,
-                        "malformed multirange literal: \"" + text + "\"")
+        return SqlErrors.invalidText("malformed multirange literal: \"" + text + "\"")
                 .withDetail(detail);
     }
 
@@ -118,7 +117,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
             }
             return of(parts);
         } catch (BufferUnderflowException e) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,16 +25,13 @@ public final class NestedArrayBuilder {
 
     public void add(@Nullable Object value) {
         if (!(value instanceof PgArray array)) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
+            throw SqlErrors.nullNotAllowed("cannot accumulate null arrays");
         }
         if (count == 0) {
             takeShape(array);
         } else if (!Arrays.equals(lengths, array.lengths())
                 || !Arrays.equals(lowerBounds, array.lowerBounds())) {
-            throw new SqlException(
-                    SqlState.ARRAY_ELEMENT_ERROR,
-                    "cannot accumulate arrays of different dimensionality");
+            throw SqlErrors.arraySubscript("cannot accumulate arrays of different dimensionality");
         }
         count++;
         elements.addAll(Arrays.asList(array.elements()));
@@ -42,13 +39,10 @@ public final class NestedArrayBuilder {
 
     private void takeShape(PgArray first) {
         if (first.dimensions() == 0) {
-            throw new SqlException(SqlState.ARRAY_ELEMENT_ERROR, "cannot accumulate empty arrays");
+            throw SqlErrors.arraySubscript("cannot accumulate empty arrays");
         }
         if (first.dimensions() >= MAX_DIMENSIONS) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "number of array dimensions (%d) exceeds the maximum allowed (%d)"
-                            .formatted(first.dimensions() + 1, MAX_DIMENSIONS));
+            throw ValueErrors.tooManyDimensions(first.dimensions() + 1, MAX_DIMENSIONS);
         }
         lengths = first.lengths();
         lowerBounds = first.lowerBounds();

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 
 /// The limits on how deeply values and definitions nest.
 ///
@@ -47,7 +46,7 @@ public enum Nesting {
     /// Returns `depth`, or throws 54001 if it exceeds the limit.
     public int check(int depth) {
         if (depth > limit) {
-            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+            throw StatementErrors.tooDeep()
                     .withDetail(subject + " can nest " + limit + " levels deep.");
         }
         return depth;

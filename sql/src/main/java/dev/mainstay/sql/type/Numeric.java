@@ -1,8 +1,7 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -61,7 +60,7 @@ public final class Numeric implements Comparable<Numeric> {
     public static Numeric of(BigDecimal value) {
         if (value.scale() > MAX_SCALE
                 || (long) value.precision() - value.scale() > MAX_INTEGER_DIGITS) {
-            throw overflow();
+            throw ValueErrors.numericOverflow();
         }
         Interrupts.check();
         var exact = value.scale() < 0 ? value.setScale(0) : value;
@@ -69,11 +68,6 @@ public final class Numeric implements Comparable<Numeric> {
         return unscaled.bitLength() < 64
                 ? new Numeric(unscaled.longValue(), null, exact.scale())
                 : new Numeric(0, unscaled, exact.scale());
-    }
-
-    static SqlException overflow() {
-        return new SqlException(
-                SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
     }
 
     public boolean isNaN() {
@@ -244,7 +238,7 @@ public final class Numeric implements Comparable<Numeric> {
 
     private static void checkDivisor(Numeric divisor) {
         if (divisor.signum() == 0) {
-            throw new SqlException(SqlState.DIVISION_BY_ZERO, "division by zero");
+            throw ValueErrors.divisionByZero();
         }
     }
 

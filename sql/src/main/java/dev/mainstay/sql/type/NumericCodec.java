@@ -1,8 +1,11 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -79,7 +82,7 @@ public final class NumericCodec implements Codec {
             scale = Math.max(scale, 0);
         }
         if (Math.abs(scale) > Integer.MAX_VALUE / 2) {
-            throw Numeric.overflow();
+            throw ValueErrors.numericOverflow();
         }
         return Numeric.of(new BigDecimal(number, (int) scale));
     }
@@ -107,7 +110,7 @@ public final class NumericCodec implements Codec {
             begin++;
         }
         if (mantissa.length() - begin > LONGEST) {
-            throw Numeric.overflow();
+            throw ValueErrors.numericOverflow();
         }
         return mantissa.substring(0, first) + mantissa.substring(begin);
     }
@@ -135,7 +138,7 @@ public final class NumericCodec implements Codec {
             value = Math.min(value * 10 + word.charAt(i) - '0', Integer.MAX_VALUE);
         }
         if (value >= Integer.MAX_VALUE / 2) {
-            throw Numeric.overflow();
+            throw ValueErrors.numericOverflow();
         }
         return (int) (isNegative ? -value : value);
     }
@@ -174,7 +177,7 @@ public final class NumericCodec implements Codec {
     }
 
     private static SqlException fieldOverflow(int precision, int scale, String what) {
-        return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "numeric field overflow")
+        return SqlErrors.numberOutOfRange("numeric field overflow")
                 .withDetail(
                         "A field with precision %d, scale %d %s".formatted(precision, scale, what));
     }
@@ -187,7 +190,7 @@ public final class NumericCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length < 8) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         var in = ByteBuffer.wrap(binary);
         int groups = in.getShort() & 0xFFFF;
@@ -195,7 +198,9 @@ public final class NumericCodec implements Codec {
         int sign = in.getShort() & 0xFFFF;
         int scale = in.getShort() & 0xFFFF;
         if (in.remaining() != groups * 2) {
-            throw in.remaining() < groups * 2 ? BinaryInput.tooShort() : BinaryInput.malformed();
+            throw in.remaining() < groups * 2
+                    ? StatementErrors.messageTooShort()
+                    : BinaryInput.malformed();
         }
         return switch (sign) {
             case NAN -> Numeric.NAN;
@@ -348,10 +353,5 @@ public final class NumericCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return ((Numeric) a).compareTo((Numeric) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

@@ -99,4 +99,26 @@ public final class Oids {
     public static final int ANYCOMPATIBLERANGE = 5080;
 
     private Oids() {}
+
+    public static boolean isPolymorphic(int oid) {
+        return switch (oid) {
+            case ANYELEMENT,
+                    ANYARRAY,
+                    ANYNONARRAY,
+                    ANYENUM,
+                    ANYRANGE,
+                    ANYMULTIRANGE,
+                    ANYCOMPATIBLE,
+                    ANYCOMPATIBLEARRAY,
+                    ANYCOMPATIBLENONARRAY,
+                    ANYCOMPATIBLERANGE,
+                    ANYCOMPATIBLEMULTIRANGE ->
+                    true;
+            default -> false;
+        };
+    }
+
+    public static boolean isInteger(int oid) {
+        return oid == INT2 || oid == INT4 || oid == INT8;
+    }
 }

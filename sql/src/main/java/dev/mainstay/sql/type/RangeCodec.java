@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
 import java.io.DataOutputStream;
@@ -83,7 +84,7 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
                             new Bound(lower, (flags & LOWER_INCLUSIVE) != 0, true),
                             new Bound(upper, (flags & UPPER_INCLUSIVE) != 0, false));
         } catch (BufferUnderflowException e) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
     }
 

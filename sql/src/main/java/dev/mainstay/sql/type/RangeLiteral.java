@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a range literal, such as `[1,"a b")`, into its bounds.
@@ -106,9 +106,7 @@ final class RangeLiteral {
     }
 
     private SqlException malformed(String detail) {
-        return new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION,
-                        "malformed range literal: \"" + text + "\"")
+        return SqlErrors.invalidText("malformed range literal: \"" + text + "\"")
                 .withDetail(detail);
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgRange.Bound;
@@ -83,16 +84,16 @@ public record RangeOrder(PgType element, boolean isDiscrete) {
     private Object next(@Nullable Object value) {
         if (value instanceof Long number) {
             if (number == Long.MAX_VALUE) {
-                throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "bigint out of range");
+                throw SqlErrors.numberOutOfRange("bigint out of range");
             }
             return number + 1;
         }
         int number = (int) Objects.requireNonNull(value);
         if (element.oid() == Oids.DATE && number >= LAST_DAY) {
-            throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "date out of range");
+            throw SqlErrors.datetimeOverflow("date out of range");
         }
         if (number == Integer.MAX_VALUE) {
-            throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "integer out of range");
+            throw SqlErrors.numberOutOfRange("integer out of range");
         }
         return number + 1;
     }

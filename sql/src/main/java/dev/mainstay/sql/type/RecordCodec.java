@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -53,9 +53,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
 
     private void checkIsKnown() {
         if (type == Oids.RECORD) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "input of anonymous composite types is not implemented");
+            throw SqlErrors.notSupported("input of anonymous composite types is not implemented");
         }
     }
 
@@ -91,7 +89,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
         try {
             return read(ByteBuffer.wrap(binary), false);
         } catch (BufferUnderflowException e) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
     }
 
@@ -104,8 +102,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
         int expected = (int) fields.stream().filter(field -> !isDropped(field.type())).count();
         int count = in.getInt();
         if (count != expected && !(acceptsShort && count >= 0 && count < expected)) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "wrong number of columns: %d, expected %d".formatted(count, expected));
         }
         @Nullable Object[] values = new @Nullable Object[fields.size()];
@@ -116,8 +113,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
             }
             int oid = in.getInt();
             if (BinaryInput.isOtherType(oid, field.type())) {
-                throw new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                         "binary data has type %d instead of expected %d in record column %d"
                                 .formatted(oid, field.type().oid(), i + 1));
             }
@@ -189,8 +185,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
         for (int i = 0; i < end; i++) {
             var type = left.types().get(i);
             if (type.oid() != right.types().get(i).oid()) {
-                throw new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                         "cannot compare dissimilar column types %s and %s at record column %d"
                                 .formatted(
                                         TypeNames.format(type),
@@ -206,8 +201,7 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
             }
         }
         if (left.fields().length != right.fields().length) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "cannot compare record types with different numbers of columns");
         }
         return 0;

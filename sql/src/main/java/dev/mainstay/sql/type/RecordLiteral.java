@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a row literal, such as `(1,"a b",)`, field by field.
@@ -71,9 +71,7 @@ final class RecordLiteral {
     }
 
     private SqlException malformed(String detail) {
-        return new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION,
-                        "malformed record literal: \"" + text + "\"")
+        return SqlErrors.invalidText("malformed record literal: \"" + text + "\"")
                 .withDetail(detail);
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.StatementErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ final class SnapshotCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length < 20) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         var in = ByteBuffer.wrap(binary);
         int count = in.getInt();
@@ -94,10 +95,5 @@ final class SnapshotCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return Texts.compare(format(a, Formats.DEFAULT), format(b, Formats.DEFAULT));
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

@@ -30,11 +30,6 @@ final class SystemCodecs {
         public int compare(Object a, Object b) {
             return Long.compareUnsigned((long) a, (long) b);
         }
-
-        @Override
-        public int hash(Object value) {
-            return value.hashCode();
-        }
     }
 
     private static final class Xid8 extends Unsigned {

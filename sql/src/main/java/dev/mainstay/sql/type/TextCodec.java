@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.memory.CheckedText;
 import java.nio.charset.StandardCharsets;
 
@@ -56,11 +55,6 @@ public class TextCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return Texts.compare((String) a, (String) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 
     /// Returns the text by which a value is compared.
@@ -132,8 +126,7 @@ public class TextCodec implements Codec {
 
         @Override
         public Object parse(String text, int typmod, Formats formats) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "cannot accept a value of type " + name);
+            throw SqlErrors.notSupported("cannot accept a value of type " + name);
         }
     }
 }

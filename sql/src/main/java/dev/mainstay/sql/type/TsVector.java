@@ -2,8 +2,8 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -101,11 +101,13 @@ public final class TsVector {
     /// Reads and checks the binary wire format, and takes ownership of the array.
     public static TsVector decode(byte[] binary) {
         if (binary.length < 4) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         int count = ByteBuffer.wrap(binary).getInt();
         if (count < 0 || count > binary.length / 3) {
-            throw count < 0 ? invalid("invalid size of tsvector") : BinaryInput.tooShort();
+            throw count < 0
+                    ? SqlErrors.internal("invalid size of tsvector")
+                    : StatementErrors.messageTooShort();
         }
         var vector = new TsVector(binary, new int[count], new int[count]);
         int at = 4;
@@ -121,8 +123,7 @@ public final class TsVector {
             throw BinaryInput.malformed();
         }
         if (at > DATA_BYTES_MAX && vector.dataBytes() > DATA_BYTES_MAX) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                     "string is too long for tsvector (%d bytes, max %d bytes)"
                             .formatted(vector.dataBytes(), DATA_BYTES_MAX));
         }
@@ -137,7 +138,7 @@ public final class TsVector {
             bits |= bytes[end++];
         }
         if (end + 3 > bytes.length) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         if (bits < 0) {
             BinaryInput.text(bytes, start, end - start);
@@ -147,15 +148,15 @@ public final class TsVector {
         ends[index] = end;
         int count = positionCount(index);
         if (count > POSITIONS_PER_LEXEME_MAX) {
-            throw invalid("unexpected number of tsvector positions");
+            throw SqlErrors.internal("unexpected number of tsvector positions");
         }
         int next = end + 3 + 2 * count;
         if (next > bytes.length) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         for (int at = end + 5; at < next; at += 2) {
             if (number(int2(at)) <= number(int2(at - 2))) {
-                throw invalid("position information is misordered");
+                throw SqlErrors.internal("position information is misordered");
             }
         }
         return next;
@@ -163,15 +164,10 @@ public final class TsVector {
 
     private static void checkLexeme(int length) {
         if (length > LEXEME_BYTES_MAX) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                     "word is too long (%d bytes, max %d bytes)"
                             .formatted(length, LEXEME_BYTES_MAX));
         }
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INTERNAL_ERROR, message);
     }
 
     /// Returns a position without its weight.

@@ -62,9 +62,4 @@ class UnsignedCodec implements Codec {
     public int compare(Object a, Object b) {
         return Long.compare((long) a, (long) b);
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

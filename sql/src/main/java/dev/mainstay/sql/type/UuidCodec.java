@@ -68,9 +68,4 @@ final class UuidCodec implements Codec {
                 ? order
                 : Long.compareUnsigned(x.getLeastSignificantBits(), y.getLeastSignificantBits());
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.CheckedText;
@@ -29,8 +30,7 @@ public final class ValueLimit {
     /// Throws 54000 if a value of this size is too large for a table.
     public static void checkStorable(long bytes) {
         if (bytes > STORED_BYTES_MAX) {
-            throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                             "value is too big: size %d, maximum size %d"
                                     .formatted(bytes, STORED_BYTES_MAX))
                     .withDetail("One value may take %d MB.".formatted(STORED_BYTES_MAX >> 20));

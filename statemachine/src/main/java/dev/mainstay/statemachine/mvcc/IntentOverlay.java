@@ -68,7 +68,7 @@ public final class IntentOverlay implements ByteReader {
         var cursor = stored.scan(family, from, to, descending);
         for (var set : committed.get()) {
             if (family == ColumnFamily.CURRENT) {
-                cursor = withRecords(cursor, set, range(from, to), descending);
+                cursor = withRecords(cursor, set, KeyRange.copyOf(from, to), descending);
             } else if (family == ColumnFamily.ENDED_KEY) {
                 cursor = withEnds(cursor, set, from, to, descending);
             }
@@ -102,7 +102,7 @@ public final class IntentOverlay implements ByteReader {
         if (set.within(keys).isEmpty()) {
             return below;
         }
-        var bounds = range(from, to);
+        var bounds = KeyRange.copyOf(from, to);
         return new IntentCursor(
                 below,
                 IntentRows.WRITES.scan(stored, set, keys, descending),
@@ -162,10 +162,7 @@ public final class IntentOverlay implements ByteReader {
 
     private boolean isAffected(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return family == ColumnFamily.CURRENT
-                && committed.get().stream().anyMatch(set -> !set.within(range(from, to)).isEmpty());
-    }
-
-    private static KeyRange range(byte[] from, byte @Nullable [] to) {
-        return new KeyRange(Key.copyOf(from), to == null ? null : Key.copyOf(to));
+                && committed.get().stream()
+                        .anyMatch(set -> !set.within(KeyRange.copyOf(from, to)).isEmpty());
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive.folder;
 
 import dev.mainstay.statemachine.mvcc.Position;
+import dev.mainstay.support.LsnText;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -36,11 +37,6 @@ public record LogPoint(long index, long lsn, long micros) {
         return String.format(Locale.ROOT, "%016d-lsn%X-at%d", index, lsn, micros);
     }
 
-    /// Formats an LSN as PostgreSQL does.
-    public static String lsnText(long lsn) {
-        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
-    }
-
     /// Formats a time as PostgreSQL does in UTC.
     public static String timeText(long micros) {
         return TIME.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
@@ -48,6 +44,6 @@ public record LogPoint(long index, long lsn, long micros) {
 
     @Override
     public String toString() {
-        return "%s (LSN %s, log index %d)".formatted(timeText(micros), lsnText(lsn), index);
+        return "%s (LSN %s, log index %d)".formatted(timeText(micros), LsnText.of(lsn), index);
     }
 }

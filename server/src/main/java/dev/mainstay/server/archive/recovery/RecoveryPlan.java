@@ -4,13 +4,13 @@ import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.BaseBackup;
 import dev.mainstay.server.archive.folder.FolderChoice;
 import dev.mainstay.server.archive.folder.FolderListing;
-import dev.mainstay.server.archive.folder.LogPoint;
 import dev.mainstay.server.archive.folder.LogSegment;
 import dev.mainstay.server.archive.folder.RecoveryWindow;
 import dev.mainstay.server.archive.folder.RestorePoint;
 import dev.mainstay.server.archive.recovery.RecoveryTarget.Kind;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.DamagedFileException;
+import dev.mainstay.support.LsnText;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -166,8 +166,8 @@ public record RecoveryPlan(
                             .formatted(
                                     lsns.size(),
                                     name,
-                                    LogPoint.lsnText(lsns.getLast()),
-                                    LogPoint.lsnText(lsns.get(lsns.size() - 2))));
+                                    LsnText.of(lsns.getLast()),
+                                    LsnText.of(lsns.get(lsns.size() - 2))));
         }
         return lsns.isEmpty() ? null : new RecoveryTarget(Kind.LSN, lsns.getLast(), "");
     }
@@ -182,7 +182,7 @@ public record RecoveryPlan(
                     "%s; the last state before them is --target-lsn %s"
                             .formatted(
                                     describeLoss(timeline, lost),
-                                    LogPoint.lsnText(window.newest().lsn())));
+                                    LsnText.of(window.newest().lsn())));
         }
         if (listing.gaps().stream().anyMatch(gap -> gap.last() > window.newest().index())) {
             progress.say(

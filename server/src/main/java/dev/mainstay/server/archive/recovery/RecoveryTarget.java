@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.support.LsnText;
 import java.util.Locale;
 
 /// Where a restore stops. A target is inclusive: the state has every commit at or before it.
@@ -83,7 +84,7 @@ public record RecoveryTarget(Kind kind, long value, String name) {
         return switch (kind) {
             case NEWEST -> "the newest state";
             case TIME -> "the target time " + LogPoint.timeText(value);
-            case LSN -> "the target LSN " + LogPoint.lsnText(value);
+            case LSN -> "the target LSN " + LsnText.of(value);
             case INDEX -> "the target index " + value;
             case NAME -> "the restore point \"" + name + "\"";
         };

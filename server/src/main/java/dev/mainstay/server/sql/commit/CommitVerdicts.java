@@ -4,8 +4,10 @@ import dev.mainstay.consensus.GroupCommit;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
@@ -49,17 +51,14 @@ final class CommitVerdicts {
             case Verdict.Conflict _ -> CommitResult.CONFLICT;
             case Verdict.Failed(Verdict.Failure failure, _)
                     when failure == Verdict.Failure.REQUEST_TOO_LARGE ->
-                    throw new SqlException(
-                                    SqlState.PROGRAM_LIMIT_EXCEEDED,
-                                    "the transaction changes too much at once")
+                    throw SqlErrors.limitExceeded("the transaction changes too much at once")
                             .withDetail(
                                     "The rows and index entries that one transaction replaces or"
                                         + " deletes may take 64 MB, each counted with 200 bytes and"
                                         + " six times its key.")
                             .withHint("Change them in several transactions, or use TRUNCATE.");
             case Verdict.Voided _ ->
-                    throw new SqlException(
-                                    SqlState.T_R_SERIALIZATION_FAILURE,
+                    throw SqlErrors.serializationFailure(
                                     "could not serialize access because the transaction was given"
                                             + " up")
                             .withDetail(
@@ -97,8 +96,7 @@ final class CommitVerdicts {
                                     "This cluster is a standby, or another site takes over from"
                                             + " it.");
             case TOO_LARGE ->
-                    new SqlException(
-                                    SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction is too large")
+                    SqlErrors.limitExceeded("the transaction is too large")
                             .withDetail(
                                     "One row, or the ranges that a transaction relies on, may take %d MB in the log."
                                             .formatted(GroupCommit.COMMAND_BYTES_MAX >> 20));
@@ -112,10 +110,7 @@ final class CommitVerdicts {
     }
 
     static SqlException unavailable(String reason) {
-        return new SqlException(
-                        SqlState.CANNOT_CONNECT_NOW,
-                        "the database system has no leader that can be reached")
-                .withDetail(reason);
+        return StatementErrors.noLeader().withDetail(reason);
     }
 
     /// Returns the error for an unknown outcome. It is never 40001, because a client that retries

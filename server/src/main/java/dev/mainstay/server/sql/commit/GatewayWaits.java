@@ -8,8 +8,10 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.LsnText;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -38,17 +40,13 @@ final class GatewayWaits {
                 .awaitUninterruptibly(APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
             throw new SqlException(
                             SqlState.QUERY_CANCELED,
-                            "timed out while waiting for target LSN " + formatLsn(lsn))
-                    .withDetail("This node has replayed up to " + formatLsn(lsn()) + ".");
+                            "timed out while waiting for target LSN " + LsnText.of(lsn))
+                    .withDetail("This node has replayed up to " + LsnText.of(lsn()) + ".");
         }
     }
 
     private long lsn() {
         return gateway.store().position().lsn();
-    }
-
-    private static String formatLsn(long lsn) {
-        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
     }
 
     void awaitRevision(long revision) {
@@ -130,8 +128,7 @@ final class GatewayWaits {
             return answer.take();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SqlException(
-                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+            throw StatementErrors.terminated();
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.mainstay.server.sql.commit;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.DiscardIntents;
 import dev.mainstay.statemachine.command.Command.FoldIntents;
@@ -169,8 +169,7 @@ final class IntentCommands {
             } while (!turn.tryAcquire(TURN_POLL_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SqlException(
-                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+            throw StatementErrors.terminated();
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.server.sql.commit;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
@@ -140,9 +141,7 @@ final class ReadViews {
         long now = gateway.stalenessMillis();
         boolean isFresh = now >= 0 && now <= recency.staleMillis();
         if (!isFresh && recency.whenStale() == WhenStale.ERROR) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the state of this node is not proven to be new enough")
+            throw SqlErrors.wrongState("the state of this node is not proven to be new enough")
                     .withDetail(
                             now < 0
                                     ? "Nothing is proven yet."

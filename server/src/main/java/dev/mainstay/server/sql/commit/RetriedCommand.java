@@ -4,8 +4,7 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -78,8 +77,7 @@ final class RetriedCommand {
             return reply.take(this::checkInterrupts);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SqlException(
-                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+            throw StatementErrors.terminated();
         }
     }
 

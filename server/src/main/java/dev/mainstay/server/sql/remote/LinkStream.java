@@ -5,6 +5,7 @@ import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.server.sql.remote.LinkProtocol.ResponseCode;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.statemachine.command.TxnId;
@@ -161,8 +162,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
             return checked(awaited.get());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SqlException(
-                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+            throw StatementErrors.terminated();
         } catch (ExecutionException e) {
             throw new LostException();
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
@@ -64,8 +65,7 @@ final class RemoteView implements ReadView {
     }
 
     private static SqlException deposed() {
-        return new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                         "could not go on reading because another node leads now")
                 .withHint("The transaction might succeed if retried.");
     }

@@ -29,6 +29,7 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.support.LsnText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -178,7 +179,7 @@ class RecoveryTest implements RecoveryProgress {
     }
 
     private static RecoveryTarget lsn(long lsn) {
-        return RecoveryTarget.ofLsn(LogPoint.lsnText(lsn));
+        return RecoveryTarget.ofLsn(LsnText.of(lsn));
     }
 
     private static RecoveryTarget time(long micros) {

@@ -11,11 +11,10 @@ import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.replication.SubscriptionDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.largeobject.LargeObjectWriter;
@@ -79,7 +78,7 @@ public final class DatabaseDdl {
                     "template database \"" + name + "\" does not exist");
         }
         if (!template.isTemplate() && !ddl.permissions().hasPrivilegesOf(template.owner())) {
-            throw DdlPermissions.denied("permission denied to copy database \"" + name + "\"");
+            throw SqlErrors.denied("permission denied to copy database \"" + name + "\"");
         }
         return template;
     }
@@ -113,7 +112,7 @@ public final class DatabaseDdl {
         var database = owned(statement.dbname());
         var changed = options.applyTo(database);
         if (isCurrent(database) && database.allowsConnections() && !changed.allowsConnections()) {
-            throw DdlErrors.invalidParameter("cannot disallow connections for current database");
+            throw SqlErrors.invalidParameter("cannot disallow connections for current database");
         }
         ddl.put(changed);
     }
@@ -131,8 +130,7 @@ public final class DatabaseDdl {
         ddl.permissions().checkCreatesDatabases("rename database");
         checkFree(name);
         if (isCurrent(database)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
+            throw SqlErrors.notSupported("current database cannot be renamed");
         }
         checkUnused(database, "database", false);
         ddl.put(database.with(name, database.owner()));
@@ -159,7 +157,7 @@ public final class DatabaseDdl {
         }
         var database = owned(statement.dbname());
         if (database.isTemplate()) {
-            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot drop a template database");
+            throw SqlErrors.wrongObjectType("cannot drop a template database");
         }
         if (isCurrent(database)) {
             throw new SqlException(

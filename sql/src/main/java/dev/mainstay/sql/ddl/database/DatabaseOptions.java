@@ -3,9 +3,10 @@ package dev.mainstay.sql.ddl.database;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.catalog.LibcLocales;
 import dev.mainstay.sql.catalog.PgDatabase;
-import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,12 +44,11 @@ public final class DatabaseOptions {
     public DatabaseOptions(List<DefElem> written, Set<String> known) {
         for (var option : written) {
             if (!known.contains(option.defname())) {
-                throw DdlErrors.syntax("option \"" + option.defname() + "\" not recognized")
+                throw SqlErrors.syntax("option \"" + option.defname() + "\" not recognized")
                         .at(option.location() + 1);
             }
             if (options.put(option.defname(), option) != null) {
-                throw DdlErrors.syntax("conflicting or redundant options")
-                        .at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
         }
         checkStorage();
@@ -72,8 +72,7 @@ public final class DatabaseOptions {
         var ctype = text("lc_ctype", text("locale", database.ctype()));
         for (var locale : List.of(collate, ctype)) {
             if (!LibcLocales.exists(locale)) {
-                throw new SqlException(
-                        SqlState.WRONG_OBJECT_TYPE, "invalid locale name: \"" + locale + "\"");
+                throw SqlErrors.wrongObjectType("invalid locale name: \"" + locale + "\"");
             }
         }
         return new PgDatabase(
@@ -94,18 +93,15 @@ public final class DatabaseOptions {
         var given = text("icu_locale");
         if (provider.equalsIgnoreCase("icu")) {
             if (given == null && inherited == null) {
-                throw DdlErrors.invalidParameter("ICU locale must be specified");
+                throw SqlErrors.invalidParameter("ICU locale must be specified");
             }
             return given == null ? inherited : given;
         }
         if (!provider.equalsIgnoreCase("libc")) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    "unrecognized locale provider: " + provider);
+            throw SqlErrors.invalidObject("unrecognized locale provider: " + provider);
         }
         if (given != null) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
+            throw SqlErrors.invalidObject(
                     "ICU locale cannot be specified unless locale provider is ICU");
         }
         return null;
@@ -140,7 +136,7 @@ public final class DatabaseOptions {
                     "new ICU locale (%s) is incompatible with the ICU locale of the template database (%s)"
                             .formatted(own, other);
         }
-        throw DdlErrors.invalidParameter(message)
+        throw SqlErrors.invalidParameter(message)
                 .withHint(
                         "Use the same "
                                 + what
@@ -151,7 +147,7 @@ public final class DatabaseOptions {
         return switch (text(name, String.valueOf(otherwise)).toLowerCase(Locale.ROOT)) {
             case "true", "on", "1" -> true;
             case "false", "off", "0" -> false;
-            default -> throw DdlErrors.syntax(name + " requires a Boolean value");
+            default -> throw StatementErrors.needsBoolean(name);
         };
     }
 
@@ -160,10 +156,10 @@ public final class DatabaseOptions {
         try {
             limit = Integer.parseInt(text("connection_limit", String.valueOf(otherwise)));
         } catch (NumberFormatException _) {
-            throw DdlErrors.syntax("connection_limit requires an integer value");
+            throw SqlErrors.syntax("connection_limit requires an integer value");
         }
         if (limit < -1) {
-            throw DdlErrors.invalidParameter("invalid connection limit: " + limit);
+            throw SqlErrors.invalidParameter("invalid connection limit: " + limit);
         }
         return limit;
     }
@@ -171,16 +167,15 @@ public final class DatabaseOptions {
     private void checkStorage() {
         var tablespace = text("tablespace", "pg_default");
         if (tablespace.equals("pg_global")) {
-            throw DdlErrors.invalidParameter("pg_global cannot be used as default tablespace");
+            throw SqlErrors.invalidParameter("pg_global cannot be used as default tablespace");
         }
         if (!tablespace.equals("pg_default")) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "tablespace \"" + tablespace + "\" does not exist");
+            throw ObjectErrors.noTablespace(tablespace);
         }
         // Both strategies give the same database.
         var strategy = text("strategy", "wal_log");
         if (!strategy.matches("(?i)wal_log|file_copy")) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                             "invalid create database strategy \"" + strategy + "\"")
                     .withHint("Valid strategies are \"wal_log\", and \"file_copy\".");
         }

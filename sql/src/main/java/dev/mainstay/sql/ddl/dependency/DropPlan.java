@@ -4,8 +4,8 @@ import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.system.ObjectDependencies.Edge;
@@ -122,8 +122,7 @@ public final class DropPlan {
                         .orElseGet(() -> owner(target));
         if (owner != null && !targets.contains(owner.on())) {
             var whole = descriptions.of(owner.on());
-            throw new SqlException(
-                            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                             "cannot drop %s because %s requires it"
                                     .formatted(descriptions.of(target), whole))
                     .withHint("You can drop " + whole + " instead.");
@@ -189,7 +188,7 @@ public final class DropPlan {
                         ? "cannot drop %s because other objects depend on it"
                                 .formatted(descriptions.of(wanted.getFirst()))
                         : "cannot drop desired object(s) because other objects depend on them";
-        return new SqlException(SqlState.DEPENDENT_OBJECTS_STILL_EXIST, message)
+        return SqlErrors.stillDependedOn(message)
                 .withDetail(
                         lines(
                                 reported,

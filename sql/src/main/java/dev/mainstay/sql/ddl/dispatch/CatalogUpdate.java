@@ -6,10 +6,10 @@ import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
@@ -69,8 +69,7 @@ public final class CatalogUpdate {
     }
 
     private static SqlException refused(Relation table) {
-        return DdlPermissions.denied(
-                        "permission denied: \"" + table.name() + "\" is a system catalog")
+        return ObjectErrors.isSystemCatalog(table.name())
                 .withHint("Use the DDL statement that makes this change.");
     }
 
@@ -95,8 +94,7 @@ public final class CatalogUpdate {
 
     private static <T> T existing(@Nullable T object) {
         if (object == null) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
+            throw SqlErrors.serializationFailure(
                     "could not serialize access due to concurrent delete");
         }
         return object;
@@ -127,7 +125,7 @@ public final class CatalogUpdate {
     private int limit(String name, int current) {
         int limit = value(name, Integer.class, current);
         if (limit < -1) {
-            throw DdlErrors.invalidParameter("invalid connection limit: " + limit);
+            throw SqlErrors.invalidParameter("invalid connection limit: " + limit);
         }
         return limit;
     }

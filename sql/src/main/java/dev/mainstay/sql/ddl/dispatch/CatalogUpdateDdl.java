@@ -11,6 +11,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.database.DatabaseOptions;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -43,9 +44,7 @@ final class CatalogUpdateDdl {
     long run(PreparableStmt.UpdateStmt update, BoundParameters parameters) {
         var catalog = ddl.get(update.relation()).relation();
         if (!ddl.permissions().isSuperuser() || catalog.namespace() != BuiltInObjects.PG_CATALOG) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied for table " + catalog.name());
+            throw SqlErrors.denied("permission denied for table " + catalog.name());
         }
         var analyzer = new Analyzer(parameters.declareIn(ddl.analyzer()));
         var query = analyzer.analyze(Objects.requireNonNull(CatalogUpdates.query(update)));

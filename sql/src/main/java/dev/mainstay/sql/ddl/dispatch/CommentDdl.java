@@ -8,7 +8,6 @@ import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.ObjectAddress;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationKinds;
 import dev.mainstay.sql.ddl.RoutineNames;
@@ -24,8 +23,9 @@ import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.List;
@@ -69,7 +69,7 @@ final class CommentDdl {
             case TYPE, DOMAIN -> {
                 var written = object.type();
                 if (written == null) {
-                    throw DdlErrors.noType(String.join(".", names));
+                    throw ObjectErrors.noType(String.join(".", names));
                 }
                 int oid = TypeResolver.resolve(written, ddl.view()).type();
                 checkTypeOwner(oid);
@@ -138,7 +138,7 @@ final class CommentDdl {
             if (schema != null) {
                 ddl.namespace(schema);
             }
-            throw DdlErrors.noRelation(String.join(".", names));
+            throw ObjectErrors.noRelation(String.join(".", names));
         }
         return found;
     }
@@ -162,10 +162,7 @@ final class CommentDdl {
         var relation = found.relation();
         ddl.checkChangeable(relation.oid(), relation.name());
         ddl.locks.lockShared(relation, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
-        var column = relation.column(names.getLast());
-        if (column == null) {
-            throw DdlErrors.noColumn(names.getLast(), relation.name());
-        }
+        var column = relation.requireColumn(names.getLast());
         return new ObjectAddress(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
     }
 
@@ -182,10 +179,7 @@ final class CommentDdl {
         var relation = found.relation();
         var constraint = relation.constraint(names.getLast());
         if (constraint == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "constraint \"%s\" for table \"%s\" does not exist"
-                            .formatted(names.getLast(), relation.name()));
+            throw ObjectErrors.noConstraint(names.getLast(), relation.name());
         }
         return new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0);
     }
@@ -204,7 +198,6 @@ final class CommentDdl {
                 }
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT, "constraint \"" + name + "\" for domain does not exist");
+        throw SqlErrors.undefinedObject("constraint \"" + name + "\" for domain does not exist");
     }
 }

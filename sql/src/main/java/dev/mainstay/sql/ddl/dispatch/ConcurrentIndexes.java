@@ -16,7 +16,7 @@ import dev.mainstay.sql.ddl.dependency.DropPlan;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.ddl.index.Reindex;
 import dev.mainstay.sql.ddl.table.PartitionDdl;
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.statemachine.Feature;
@@ -64,19 +64,16 @@ public final class ConcurrentIndexes {
 
     private void drop(ObjectStmt.DropStmt statement) {
         if (statement.objects().size() > 1) {
-            throw refusal("DROP INDEX CONCURRENTLY does not support dropping multiple objects");
+            throw SqlErrors.notSupported(
+                    "DROP INDEX CONCURRENTLY does not support dropping multiple objects");
         }
         if (statement.behavior() == DropBehavior.CASCADE) {
-            throw refusal("DROP INDEX CONCURRENTLY does not support CASCADE");
+            throw SqlErrors.notSupported("DROP INDEX CONCURRENTLY does not support CASCADE");
         }
         var steps = new IndexPhases(phases, context, null);
         if (steps.begin(ddl -> invalidate(statement, ddl))) {
             steps.drop();
         }
-    }
-
-    private static SqlException refusal(String message) {
-        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message);
     }
 
     /// Takes the index away from new queries. Returns its oid, or 0 if nothing is left to do.
@@ -88,7 +85,7 @@ public final class ConcurrentIndexes {
         int oid = targets.getFirst().object();
         var table = Objects.requireNonNull(ddl.view().tableOfIndex(oid));
         if (table.isPartitioned() && table.session() == 0) {
-            throw refusal(
+            throw SqlErrors.notSupported(
                     "cannot drop partitioned index \"%s\" concurrently"
                             .formatted(Objects.requireNonNull(table.index(oid)).name()));
         }
@@ -157,7 +154,7 @@ public final class ConcurrentIndexes {
         // PostgreSQL refuses every exclusion constraint. Here the upgrade of an index is exempt.
         if (index.isExclusion() && !(knowsCopies && index.mayHaveStaleEntries())) {
             if (isNamed) {
-                throw refusal(
+                throw SqlErrors.notSupported(
                         "concurrent index creation for exclusion constraints is not supported");
             }
             var schema = Objects.requireNonNull(ddl.view().namespace(table.namespace()));

@@ -11,7 +11,6 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationKinds;
 import dev.mainstay.sql.ddl.RoutineNames;
@@ -24,6 +23,8 @@ import dev.mainstay.sql.ddl.table.PolicyDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
@@ -157,8 +158,7 @@ final class DropStatements {
         }
         if (statement.removeType() == ObjectType.FUNCTION
                 && routine.kind() == RoutineKind.AGGREGATE) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                             "\"" + String.join(".", object.names()) + "\" is an aggregate function")
                     .withHint("Use DROP AGGREGATE to drop aggregate functions.");
         }
@@ -172,7 +172,7 @@ final class DropStatements {
         var type = statement.removeType();
         var schema = QualifiedName.ofRelation(names, ddl.view()).schema();
         if (schema != null && ddl.view().namespace(schema) == null) {
-            return absent(statement, DdlErrors.noSchema(schema));
+            return absent(statement, ObjectErrors.noSchema(schema));
         }
         var found = ddl.find(schema, names.getLast());
         var kind = type.keywords().toLowerCase(Locale.ROOT);
@@ -185,7 +185,7 @@ final class DropStatements {
                             kind + " \"" + names.getLast() + "\" does not exist"));
         }
         if (!RelationKinds.is(found.kind(), type)) {
-            throw DdlErrors.wrongKind(found.name(), RelationKinds.article(type))
+            throw ObjectErrors.wrongKind(found.name(), RelationKinds.article(type))
                     .withHint(
                             "Use DROP "
                                     + keyword(found.kind())
@@ -233,16 +233,15 @@ final class DropStatements {
         }
         var oid = resolve(written);
         if (oid == null) {
-            return absent(statement, DdlErrors.noType(written.text()));
+            return absent(statement, ObjectErrors.noType(written.text()));
         }
         var user = ddl.view().userType(oid);
         if (statement.removeType() == ObjectType.DOMAIN
                 && (user == null || user.kind() != TypeKind.DOMAIN)) {
-            throw DdlErrors.wrongKind(written.text(), "a domain");
+            throw ObjectErrors.wrongKind(written.text(), "a domain");
         }
-        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+        if (CatalogKeys.isBuiltIn(oid)) {
+            throw SqlErrors.stillDependedOn(
                     "cannot drop type %s because it is required by the database system"
                             .formatted(new StoredSqlWriter(ddl).typeName(oid)));
         }
@@ -277,14 +276,13 @@ final class DropStatements {
     private @Nullable ObjectAddress schema(DropStmt statement, String name) {
         var namespace = ddl.view().namespace(name);
         if (namespace == null) {
-            return absent(statement, DdlErrors.noSchema(name));
+            return absent(statement, ObjectErrors.noSchema(name));
         }
         if (ddl.session(namespace.oid()) == 0) {
             ddl.permissions().checkOwner(namespace);
         }
         if (BuiltInObjects.isFixed(namespace.oid())) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                     "cannot drop schema "
                             + name
                             + " because it is required by the database system");
@@ -323,7 +321,7 @@ final class DropStatements {
                                                 : "table",
                                         table);
                 if (ddl.find(QualifiedName.ofParent(names, ddl.view())) == null) {
-                    return absent(statement, DdlErrors.noRelation(table));
+                    return absent(statement, ObjectErrors.noRelation(table));
                 }
             }
             default -> {}

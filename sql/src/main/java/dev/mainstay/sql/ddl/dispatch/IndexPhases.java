@@ -8,6 +8,7 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
@@ -136,9 +137,7 @@ final class IndexPhases {
     }
 
     static SqlException disturbed() {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "the index was changed by another session")
+        return SqlErrors.wrongState("the index was changed by another session")
                 .withDetail("The statement lost its table lock when the leader changed.");
     }
 

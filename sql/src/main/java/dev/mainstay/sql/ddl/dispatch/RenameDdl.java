@@ -17,7 +17,6 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -38,6 +37,8 @@ import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.ddl.type.TypeDdl;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -99,7 +100,7 @@ final class RenameDdl {
         var table = QualifiedName.ofParent(names, ddl.view());
         var found = ddl.find(table);
         if (found == null) {
-            throw DdlErrors.noRelation(table.name());
+            throw ObjectErrors.noRelation(table.name());
         }
         ddl.permissions().checkOwner(found);
         ddl.lock(found.relation(), TableLockMode.ACCESS_EXCLUSIVE);
@@ -188,8 +189,7 @@ final class RenameDdl {
         var column = relation.column(old);
         if (column == null) {
             SystemColumnNames.checkNotSystem("rename", old);
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN, "column \"" + old + "\" does not exist");
+            throw ObjectErrors.noColumn(old);
         }
         for (var child : inheritance(statement, relation).renamedWith(old, true)) {
             ddl.permissions().checkOwner(new DdlStatement.Resolved(child, null));
@@ -227,10 +227,7 @@ final class RenameDdl {
         var old = String.valueOf(statement.subname());
         var constraint = relation.constraint(old);
         if (constraint == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "constraint \"%s\" for table \"%s\" does not exist"
-                            .formatted(old, relation.name()));
+            throw ObjectErrors.noConstraint(old, relation.name());
         }
         var name = statement.newname();
         var index =
@@ -253,10 +250,7 @@ final class RenameDdl {
 
     private void renameConstraint(Relation relation, String old, String name) {
         if (relation.constraint(name) != null) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
-                    "constraint \"%s\" for relation \"%s\" already exists"
-                            .formatted(name, relation.name()));
+            throw ObjectErrors.constraintExists(name, relation.name());
         }
         var draft = new RelationDraft(relation);
         draft.constraints.replaceAll(
@@ -265,16 +259,11 @@ final class RenameDdl {
     }
 
     private void schema(String old, String name) {
-        var namespace = ddl.view().namespace(old);
-        if (namespace == null) {
-            throw DdlErrors.noSchema(old);
-        }
+        var namespace = ddl.view().requireNamespace(old);
         ddl.permissions().checkOwner(namespace);
         ddl.permissions().checkCreateInDatabase();
         if (BuiltInObjects.isFixed(namespace.oid())) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied: \"" + old + "\" is a system schema");
+            throw SqlErrors.denied("permission denied: \"" + old + "\" is a system schema");
         }
         if (ddl.view().namespace(name) != null
                 || ddl.editor.isTaken(CatalogPrefix.SCHEMA, 0, name)) {
@@ -292,21 +281,16 @@ final class RenameDdl {
     }
 
     private void role(String old, String name) {
-        var role = ddl.view().role(old);
-        if (role == null) {
-            throw DdlErrors.noRole(old);
-        }
+        var role = ddl.view().requireRole(old);
         if (role.oid() == ddl.identity().sessionRole() || role.oid() == ddl.owner()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     (role.oid() == ddl.identity().sessionRole() ? "session" : "current")
                             + " user cannot be renamed");
         }
         RoleDdl.checkNotReserved(old);
         RoleDdl.checkNotReserved(name);
         if (ddl.view().role(name) != null || ddl.editor.isTaken(CatalogPrefix.ROLE, 0, name)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
+            throw SqlErrors.duplicateObject("role \"" + name + "\" already exists");
         }
         new RolePermissions(ddl).checkRename(role);
         ddl.put(role.withName(name));
@@ -318,7 +302,7 @@ final class RenameDdl {
         var known = ddl.view().type(oid);
         var relation = known == null ? null : ddl.view().relation(known.relation());
         if (relation == null || relation.kind() != RelationKind.COMPOSITE_TYPE) {
-            throw DdlErrors.wrongKind(written.text(), "a composite type");
+            throw ObjectErrors.wrongKind(written.text(), "a composite type");
         }
         ddl.permissions().checkTypeOwner(oid, relation.owner());
         return relation;
@@ -356,12 +340,11 @@ final class RenameDdl {
         var domain = written == null ? null : new TypeDdl(ddl).get(written.names());
         var old = String.valueOf(statement.subname());
         if (domain == null) {
-            throw DdlErrors.noType(written == null ? "" : written.text());
+            throw ObjectErrors.noType(written == null ? "" : written.text());
         }
         ddl.permissions().checkOwner(domain);
         if (domain.checks().stream().noneMatch(check -> check.name().equals(old))) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "constraint \"%s\" for domain \"%s\" does not exist"
                             .formatted(old, domain.name()));
         }
@@ -447,9 +430,7 @@ final class RenameDdl {
         var sequence = relation.sequence();
         if (sequence != null && sequence.ownerTable() != 0) {
             var owner = ddl.view().relation(sequence.ownerTable());
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cannot move an owned sequence into another schema")
+            throw SqlErrors.notSupported("cannot move an owned sequence into another schema")
                     .withDetail(
                             "Sequence \"%s\" is linked to table \"%s\"."
                                     .formatted(relation.name(), owner == null ? "" : owner.name()));

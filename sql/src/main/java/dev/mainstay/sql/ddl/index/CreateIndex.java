@@ -21,6 +21,8 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.SystemColumnNames;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IndexMethod;
@@ -101,16 +103,14 @@ public final class CreateIndex {
     private Relation tableOf(IndexStmt statement) {
         var found = ddl.get(statement.relation());
         if (!found.kind().isTable() && found.kind() != RelationKind.MATERIALIZED_VIEW) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "cannot create index on relation \"" + found.name() + "\"");
         }
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(found.relation().namespace());
         var table = found.relation();
         if (table.isPartitioned() && statement.concurrent()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot create index on partitioned table \"%s\" concurrently"
                             .formatted(table.name()));
         }
@@ -184,8 +184,7 @@ public final class CreateIndex {
     static IndexMethod method(String name) {
         var method = IndexMethod.find(name);
         if (method == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "access method \"" + name + "\" does not exist");
+            throw SqlErrors.undefinedObject("access method \"" + name + "\" does not exist");
         }
         return method;
     }
@@ -199,8 +198,7 @@ public final class CreateIndex {
     }
 
     static SqlException unsupported(IndexMethod method, String what) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                 "access method \"%s\" does not support %s".formatted(method.label(), what));
     }
 
@@ -283,9 +281,7 @@ public final class CreateIndex {
     private static String includedName(IndexElem element) {
         var name = element.name();
         if (name == null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "expressions are not supported in included columns");
+            throw SqlErrors.notSupported("expressions are not supported in included columns");
         }
         return name;
     }
@@ -294,8 +290,7 @@ public final class CreateIndex {
         var column = table.column(name);
         if (column == null) {
             SystemColumnNames.checkNoIndex(name);
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
+            throw ObjectErrors.noColumn(name);
         }
         return column;
     }
@@ -315,9 +310,7 @@ public final class CreateIndex {
         if (ExprTree.contains(
                 text.expression(),
                 part -> part instanceof Expr.Var column && column.attribute() < 0)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "index creation on system columns is not supported");
+            throw SqlErrors.notSupported("index creation on system columns is not supported");
         }
         requireImmutable(text, what);
         // The expression may call functions of the table's owner.
@@ -326,9 +319,7 @@ public final class CreateIndex {
 
     public static void requireImmutable(StoredSqlWriter.Stored text, String what) {
         if (!text.isImmutable()) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    "functions in " + what + " must be marked IMMUTABLE");
+            throw SqlErrors.invalidObject("functions in " + what + " must be marked IMMUTABLE");
         }
     }
 }

@@ -7,8 +7,8 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.SystemColumnNames;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -38,9 +38,7 @@ public final class ExclusionDdl {
             var name = element.name();
             if (name != null && table.column(name) == null) {
                 SystemColumnNames.checkNoIndex(name);
-                throw new SqlException(
-                        SqlState.UNDEFINED_COLUMN,
-                        "column \"" + name + "\" named in key does not exist");
+                throw ObjectErrors.noKeyColumn(name);
             }
         }
         var method =
@@ -110,8 +108,7 @@ public final class ExclusionDdl {
                                 typeName(operator.left(), ddl),
                                 typeName(operator.right(), ddl));
         if (operator.commutator() != operator.oid()) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE, "operator " + shown + " is not commutative")
+            throw SqlErrors.wrongObjectType("operator " + shown + " is not commutative")
                     .withDetail("Only commutative operators can be used in exclusion constraints.");
         }
         var operatorClass = OperatorClass.of(part.operatorClass());
@@ -121,8 +118,7 @@ public final class ExclusionDdl {
                             .filter(row -> row.oid("oid") == operatorClass.family())
                             .findFirst()
                             .orElseThrow();
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                             "operator %s is not a member of operator family \"%s\""
                                     .formatted(shown, family.text("opfname")))
                     .withDetail(

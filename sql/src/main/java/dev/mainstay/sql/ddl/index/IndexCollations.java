@@ -2,8 +2,8 @@ package dev.mainstay.sql.ddl.index;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
@@ -49,8 +49,7 @@ public final class IndexCollations {
             return collator;
         }
         if (!collator.isDeterministic()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "nondeterministic collations are not supported for operator class \"%s\""
                             .formatted(name));
         }

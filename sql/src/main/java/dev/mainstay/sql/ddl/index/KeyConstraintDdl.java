@@ -7,13 +7,13 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.ddl.SystemColumnNames;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -88,9 +88,7 @@ public final class KeyConstraintDdl {
 
     private static SqlException twoPrimaryKeys(
             RelationDraft table, TableElement.Constraint constraint) {
-        return DdlErrors.invalidTable(
-                        "multiple primary keys for table \"" + table.name + "\" are not allowed")
-                .at(constraint.location() + 1);
+        return ObjectErrors.twoPrimaryKeys(table.name).at(constraint.location() + 1);
     }
 
     private static void check(RelationDraft table, KeySpec key) {
@@ -98,10 +96,7 @@ public final class KeyConstraintDdl {
         for (var name : key.columns) {
             if (table.column(name) == null) {
                 SystemColumnNames.checkNoIndex(name);
-                throw new SqlException(
-                                SqlState.UNDEFINED_COLUMN,
-                                "column \"" + name + "\" named in key does not exist")
-                        .at(key.constraint.location() + 1);
+                throw ObjectErrors.noKeyColumn(name).at(key.constraint.location() + 1);
             }
             if (seen.contains(name)) {
                 throw new SqlException(
@@ -122,7 +117,7 @@ public final class KeyConstraintDdl {
             for (var name : key.columns) {
                 if (table.column(name) == null) {
                     SystemColumnNames.checkNoIndex(name);
-                    throw DdlErrors.noColumn(name, table.name);
+                    throw ObjectErrors.noColumn(name, table.name);
                 }
             }
         }
@@ -193,9 +188,7 @@ public final class KeyConstraintDdl {
     private static Column column(RelationDraft table, String name) {
         var column = table.column(name);
         if (column == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
-                    "column \"" + name + "\" named in key does not exist");
+            throw ObjectErrors.noKeyColumn(name);
         }
         return column;
     }
@@ -221,10 +214,7 @@ public final class KeyConstraintDdl {
         new NameAvailability(ddl).exists(table.namespace, given, false);
         for (var constraint : table.constraints) {
             if (constraint.name().equals(given)) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_OBJECT,
-                        "constraint \"%s\" for relation \"%s\" already exists"
-                                .formatted(given, table.name));
+                throw ObjectErrors.constraintExists(given, table.name);
             }
         }
         naming.reserve(given);

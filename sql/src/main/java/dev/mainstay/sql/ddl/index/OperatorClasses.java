@@ -4,10 +4,9 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.StorageParameters;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.TypeKind;
@@ -35,8 +34,7 @@ public final class OperatorClasses {
             return found.oid();
         }
         var type = catalog.type(oid);
-        throw new SqlException(
-                        SqlState.UNDEFINED_OBJECT,
+        throw SqlErrors.undefinedObject(
                         "data type %s has no default operator class for access method \"%s\""
                                 .formatted(
                                         type == null ? "???" : TypeNames.format(type),
@@ -67,8 +65,7 @@ public final class OperatorClasses {
         if (known.accepts(type)) {
             return operatorClass;
         }
-        throw new SqlException(
-                SqlState.DATATYPE_MISMATCH,
+        throw SqlErrors.typeMismatch(
                 "operator class \"%s\" does not accept data type %s"
                         .formatted(known.name(), TypeNames.format(type)));
     }
@@ -77,7 +74,7 @@ public final class OperatorClasses {
     public static int named(IndexMethod method, List<String> name, CatalogView catalog) {
         var schema = name.size() > 1 ? catalog.namespace(name.get(name.size() - 2)) : null;
         if (name.size() > 1 && schema == null) {
-            throw DdlErrors.noSchema(name.get(name.size() - 2));
+            throw ObjectErrors.noSchema(name.get(name.size() - 2));
         }
         return OperatorClass.of(method)
                 .filter(one -> one.name().equals(name.getLast()))
@@ -87,8 +84,7 @@ public final class OperatorClasses {
                                 : one.namespace(catalog) == schema.oid())
                 .findFirst()
                 .orElseThrow(() ->
-                        new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
+                        SqlErrors.undefinedObject(
                                 "operator class \"%s\" does not exist for access method \"%s\""
                                         .formatted(String.join(".", name), method.label())))
                 .oid();
@@ -112,7 +108,6 @@ public final class OperatorClasses {
         if (name.endsWith("_minmax_multi_ops")) {
             return StorageParameters.MINMAX_MULTI.read(given);
         }
-        throw new SqlException(
-                SqlState.INVALID_PARAMETER_VALUE, "operator class " + name + " has no options");
+        throw SqlErrors.invalidParameter("operator class " + name + " has no options");
     }
 }

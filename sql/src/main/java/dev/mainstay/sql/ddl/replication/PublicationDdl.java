@@ -10,11 +10,9 @@ import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.change.StorageChange;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.EnumSet;
@@ -37,7 +35,7 @@ public final class PublicationDdl {
     public void create(CreatePublicationStmt statement) {
         ddl.permissions().checkCreateInDatabase();
         if (statement.forAllTables() && !ddl.permissions().isSuperuser()) {
-            throw DdlPermissions.denied("must be superuser to create FOR ALL TABLES publication");
+            throw SqlErrors.denied("must be superuser to create FOR ALL TABLES publication");
         }
         checkFree(statement.pubname());
         var plain =
@@ -52,8 +50,7 @@ public final class PublicationDdl {
         ddl.put(publication);
         var members = new PublicationMemberDdl(ddl, publication, statement.objects());
         if (!statement.objects().schemas().isEmpty() && !ddl.permissions().isSuperuser()) {
-            throw DdlPermissions.denied(
-                    "must be superuser to create FOR TABLES IN SCHEMA publication");
+            throw SqlErrors.denied("must be superuser to create FOR TABLES IN SCHEMA publication");
         }
         members.add();
     }
@@ -67,7 +64,7 @@ public final class PublicationDdl {
         if (!objects.schemas().isEmpty()) {
             if (statement.action() != AlterPublicationAction.DROP
                     && !ddl.permissions().isSuperuser()) {
-                throw DdlPermissions.denied("must be superuser to add or set schemas");
+                throw SqlErrors.denied("must be superuser to add or set schemas");
             }
             checkHasMembers(publication, "Schemas");
         }
@@ -106,8 +103,7 @@ public final class PublicationDdl {
         for (var table : changed) {
             var old = committed.relation(table.oid());
             if (old != null && publication.covers(committed, old)) {
-                throw new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                                 "cannot add table \"%s\" to publication \"%s\" again in a transaction that has changed its rows"
                                         .formatted(table.name(), publication.name()))
                         .withHint(
@@ -119,8 +115,7 @@ public final class PublicationDdl {
 
     private static void checkHasMembers(Publication publication, String kind) {
         if (publication.isForAllTables()) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "publication \"%s\" is defined as FOR ALL TABLES"
                                     .formatted(publication.name()))
                     .withDetail(
@@ -149,7 +144,7 @@ public final class PublicationDdl {
                     publication.members(ddl.view()).stream().anyMatch(PublicationMember::isSchema);
             if ((publication.isForAllTables() || hasSchemas)
                     && !Objects.requireNonNull(ddl.view().role(owner)).isSuperuser()) {
-                throw DdlPermissions.denied(
+                throw SqlErrors.denied(
                                 "permission denied to change owner of publication \"" + name + "\"")
                         .withHint(
                                 "The owner of a FOR %s publication must be a superuser."
@@ -163,7 +158,7 @@ public final class PublicationDdl {
     public Publication owned(String name) {
         var publication = Publication.require(ddl.view(), name);
         if (!ddl.permissions().hasPrivilegesOf(publication.owner())) {
-            throw DdlPermissions.denied("must be owner of publication " + name);
+            throw SqlErrors.denied("must be owner of publication " + name);
         }
         return publication;
     }
@@ -175,8 +170,7 @@ public final class PublicationDdl {
     private void checkFree(String name) {
         if (Publication.find(ddl.view(), name) != null
                 || ddl.editor.isTaken(CatalogPrefix.PUBLICATION, 0, name)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, "publication \"" + name + "\" already exists");
+            throw SqlErrors.duplicateObject("publication \"" + name + "\" already exists");
         }
     }
 
@@ -186,14 +180,13 @@ public final class PublicationDdl {
         var seen = new HashSet<String>();
         for (var option : options) {
             if (!seen.add(option.defname())) {
-                throw DdlErrors.syntax("conflicting or redundant options")
-                        .at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
             switch (option.defname()) {
                 case "publish" -> actions = actions(option.text());
                 case "publish_via_partition_root" -> isViaRoot = isOn(option);
                 default ->
-                        throw DdlErrors.syntax(
+                        throw SqlErrors.syntax(
                                 "unrecognized publication parameter: \"" + option.defname() + "\"");
             }
         }
@@ -205,17 +198,17 @@ public final class PublicationDdl {
         return switch (Objects.requireNonNullElse(option.text(), "on").toLowerCase(Locale.ROOT)) {
             case "true", "on", "1" -> true;
             case "false", "off", "0" -> false;
-            default -> throw DdlErrors.syntax(option.defname() + " requires a Boolean value");
+            default -> throw StatementErrors.needsBoolean(option.defname());
         };
     }
 
     private static Set<Action> actions(@Nullable String list) {
         if (list == null) {
-            throw DdlErrors.syntax("publish requires a parameter");
+            throw SqlErrors.syntax("publish requires a parameter");
         }
         var names = NameList.parse(list);
         if (names == null) {
-            throw DdlErrors.syntax("invalid list syntax in parameter \"publish\"");
+            throw SqlErrors.syntax("invalid list syntax in parameter \"publish\"");
         }
         var actions = EnumSet.noneOf(Action.class);
         for (var name : names) {
@@ -226,7 +219,7 @@ public final class PublicationDdl {
                         case "delete" -> Action.DELETE;
                         case "truncate" -> Action.TRUNCATE;
                         default ->
-                                throw DdlErrors.syntax(
+                                throw SqlErrors.syntax(
                                         "unrecognized value for publication option \"publish\": \"%s\""
                                                 .formatted(name));
                     });
@@ -242,8 +235,7 @@ public final class PublicationDdl {
                     && table != null
                     && table.isPartitioned()
                     && (member.rowFilter() != null || !member.columns().isEmpty())) {
-                throw new SqlException(
-                                SqlState.INVALID_PARAMETER_VALUE,
+                throw SqlErrors.invalidParameter(
                                 "cannot set parameter \"publish_via_partition_root\" to false for publication \"%s\""
                                         .formatted(publication.name()))
                         .withDetail(

@@ -10,12 +10,13 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.SystemColumnNames;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
@@ -62,8 +63,7 @@ final class PublicationMemberDdl {
             add(table.relation, member(table, hasSchemas));
         }
         if (!schemas.isEmpty() && known.stream().anyMatch(one -> !one.columns().isEmpty())) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "cannot add schema to publication \"" + publication.name() + "\"")
                     .withDetail(
                             "Schemas cannot be added if any tables that specify a column list are"
@@ -105,13 +105,13 @@ final class PublicationMemberDdl {
         var members = new ArrayList<PublicationMember>();
         for (var table : tables().values()) {
             if (!table.written.columns().isEmpty()) {
-                throw DdlErrors.syntax(
+                throw SqlErrors.syntax(
                         "column list must not be specified in ALTER PUBLICATION ... DROP");
             }
             var name = table.relation.name();
             members.add(existing(table.relation.oid(), "relation \"" + name + "\" is"));
             if (table.written.whereClause() != null) {
-                throw DdlErrors.syntax(
+                throw SqlErrors.syntax(
                         "cannot use a WHERE clause when removing a table from a publication");
             }
         }
@@ -124,8 +124,7 @@ final class PublicationMemberDdl {
     private PublicationMember existing(int object, String subject) {
         var member = publication.member(ddl.view(), object);
         if (member == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, subject + " not part of the publication");
+            throw SqlErrors.undefinedObject(subject + " not part of the publication");
         }
         return member;
     }
@@ -145,8 +144,7 @@ final class PublicationMemberDdl {
             Interrupts.check();
             var found = ddl.get(written.relation());
             if (found.kind() == RelationKind.INDEX || found.kind() == RelationKind.COMPOSITE_TYPE) {
-                throw new SqlException(
-                        SqlState.WRONG_OBJECT_TYPE,
+                throw SqlErrors.wrongObjectType(
                         "\"%s\" is %s"
                                 .formatted(
                                         found.name(),
@@ -179,8 +177,7 @@ final class PublicationMemberDdl {
     private static void checkRepeatable(Relation table, PublicationTable a, PublicationTable b) {
         boolean hasFilter = a.whereClause() != null || b.whereClause() != null;
         if (hasFilter || !a.columns().isEmpty() || !b.columns().isEmpty()) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "conflicting or redundant %s for table \"%s\""
                             .formatted(hasFilter ? "WHERE clauses" : "column lists", table.name()));
         }
@@ -198,8 +195,7 @@ final class PublicationMemberDdl {
         var filter = where == null ? null : RowFilterAnalysis.of(ddl, where, relation);
         if (!table.written.columns().isEmpty() && (hasSchemas || !schemas.isEmpty())) {
             var schema = Objects.requireNonNull(ddl.view().namespace(relation.namespace()));
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "cannot use column list for relation \"%s.%s\" in publication \"%s\""
                                     .formatted(schema.name(), relation.name(), publication.name()))
                     .withDetail(
@@ -228,7 +224,7 @@ final class PublicationMemberDdl {
                 isFilter
                         ? "WHERE clause cannot be used for a partitioned table"
                         : "Column lists cannot be specified for partitioned tables";
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message)
+        return SqlErrors.invalidParameter(message)
                 .withDetail(detail + " when publish_via_partition_root is false.");
     }
 
@@ -237,17 +233,15 @@ final class PublicationMemberDdl {
         for (var name : names) {
             var column = table.column(name);
             if (column == null && !SystemColumnNames.isSystem(name)) {
-                throw DdlErrors.noColumn(name, table.name());
+                throw ObjectErrors.noColumn(name, table.name());
             }
             if (column == null || column.isGenerated()) {
-                throw new SqlException(
-                        SqlState.INVALID_COLUMN_REFERENCE,
+                throw SqlErrors.invalidColumnReference(
                         "cannot use %s column \"%s\" in publication column list"
                                 .formatted(column == null ? "system" : "generated", name));
             }
             if (!numbers.add(column.number())) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_OBJECT,
+                throw SqlErrors.duplicateObject(
                         "duplicate column \"" + name + "\" in publication column list");
             }
         }
@@ -258,8 +252,7 @@ final class PublicationMemberDdl {
         ddl.permissions().checkOwner(new DdlStatement.Resolved(table, null));
         checkNew(table.oid(), "relation \"" + table.name() + "\"");
         if (!Publication.isPublishable(table)) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "cannot add relation \"" + table.name() + "\" to publication")
                     .withDetail("This operation is not supported for " + kind(table) + "s.");
         }
@@ -270,7 +263,7 @@ final class PublicationMemberDdl {
         if (!unpublishable.kind().isTable()) {
             return ObjectDescriptions.kind(unpublishable);
         }
-        if (Integer.compareUnsigned(unpublishable.oid(), CatalogKeys.FIRST_OID) < 0) {
+        if (CatalogKeys.isBuiltIn(unpublishable.oid())) {
             return "system table";
         }
         return unpublishable.session() != 0 ? "temporary table" : "unlogged table";
@@ -280,8 +273,7 @@ final class PublicationMemberDdl {
         checkNew(schema.oid(), "schema \"" + schema.name() + "\"");
         boolean isTemporary = schema.name().startsWith("pg_temp_");
         if (isTemporary || BuiltInObjects.isFixed(schema.oid())) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "cannot add schema \"" + schema.name() + "\" to publication")
                     .withDetail(
                             isTemporary
@@ -301,8 +293,7 @@ final class PublicationMemberDdl {
 
     private void checkNew(int object, String description) {
         if (publication.member(ddl.view(), object) != null) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "%s is already member of publication \"%s\""
                             .formatted(description, publication.name()));
         }

@@ -5,9 +5,10 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -45,8 +46,7 @@ public final class ReplicaIdentityDdl {
         for (var part : index.parts()) {
             var column = table.columns.get(part.column() - 1);
             if (!column.isNotNull()) {
-                throw new SqlException(
-                        SqlState.WRONG_OBJECT_TYPE,
+                throw SqlErrors.wrongObjectType(
                         "%s cannot be used as replica identity because column \"%s\" is nullable"
                                 .formatted(quoted, column.name()));
             }
@@ -61,13 +61,12 @@ public final class ReplicaIdentityDdl {
             }
         }
         if (ddl.view().tableOfIndex(table.namespace, name) != null) {
-            throw DdlErrors.wrongKind(name, "an index for table \"" + table.name + "\"");
+            throw ObjectErrors.wrongKind(name, "an index for table \"" + table.name + "\"");
         }
         if (ddl.view().relation(table.namespace, name) != null) {
-            throw DdlErrors.wrongKind(name, "an index");
+            throw ObjectErrors.wrongKind(name, "an index");
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT,
+        throw SqlErrors.undefinedObject(
                 "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name));
     }
 
@@ -80,7 +79,7 @@ public final class ReplicaIdentityDdl {
         for (var index : table.indexes) {
             if (index.oid() == table.replicaIdentity.index()
                     && index.parts().stream().anyMatch(part -> part.column() == column.number())) {
-                throw DdlErrors.invalidTable(
+                throw SqlErrors.invalidTable(
                         "column \"" + column.name() + "\" is in index used as replica identity");
             }
         }
@@ -91,8 +90,7 @@ public final class ReplicaIdentityDdl {
         if (ddl.view().mentioning(table.oid).stream()
                 .anyMatch(o ->
                         o instanceof PublicationMember member && member.object() == table.oid)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "cannot change table \"%s\" to unlogged because it is part of a publication"
                                     .formatted(table.name))
                     .withDetail("Unlogged relations cannot be replicated.");

@@ -10,8 +10,7 @@ import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
@@ -37,8 +36,7 @@ final class RowFilterAnalysis {
     private static void check(Expr part, Relation table, CatalogView catalog) {
         var objection = objection(part, table, catalog);
         if (objection != null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED, "invalid publication WHERE expression")
+            throw SqlErrors.notSupported("invalid publication WHERE expression")
                     .withDetail(objection)
                     .at(part.location());
         }
@@ -53,7 +51,7 @@ final class RowFilterAnalysis {
         if (part instanceof Expr.Var column && column.attribute() < 0) {
             return "System columns are not allowed.";
         }
-        if (isUsers(part.type())) {
+        if (CatalogKeys.isUserDefined(part.type())) {
             return "User-defined types are not allowed.";
         }
         int collation =
@@ -87,13 +85,9 @@ final class RowFilterAnalysis {
 
     private static boolean isMutable(int function, CatalogView catalog) {
         return function != 0
-                && (isUsers(function)
+                && (CatalogKeys.isUserDefined(function)
                         || ExtensionMembers.find(function) != null
                         || ProcedureCatalog.get(catalog, function).volatility()
                                 != Volatility.IMMUTABLE);
-    }
-
-    private static boolean isUsers(int oid) {
-        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0;
     }
 }

@@ -10,10 +10,10 @@ import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Subscription;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Persistence;
@@ -22,6 +22,7 @@ import dev.mainstay.sql.subscription.ConnInfo;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.support.LsnText;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,11 +74,10 @@ public final class SubscriptionDdl {
     public Subscription owned(String name) {
         var subscription = find(name);
         if (subscription == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "subscription \"" + name + "\" does not exist");
+            throw SqlErrors.undefinedObject("subscription \"" + name + "\" does not exist");
         }
         if (!ddl.permissions().hasPrivilegesOf(subscription.owner())) {
-            throw DdlPermissions.denied("must be owner of subscription " + name);
+            throw SqlErrors.denied("must be owner of subscription " + name);
         }
         return subscription;
     }
@@ -91,7 +91,7 @@ public final class SubscriptionDdl {
             ddl.backend().checkOutsideBlock("CREATE SUBSCRIPTION ... WITH (create_slot = true)");
         }
         if (!ddl.permissions().isSuperuser()) {
-            throw DdlPermissions.denied("must be superuser to create subscriptions");
+            throw SqlErrors.denied("must be superuser to create subscriptions");
         }
         var name = statement.subname();
         checkFree(name);
@@ -135,8 +135,7 @@ public final class SubscriptionDdl {
     private void checkFree(String name) {
         if (find(name) != null
                 || ddl.editor.isTaken(CatalogPrefix.SUBSCRIPTION, ddl.view().databaseOid(), name)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, "subscription \"" + name + "\" already exists");
+            throw SqlErrors.duplicateObject("subscription \"" + name + "\" already exists");
         }
     }
 
@@ -144,8 +143,7 @@ public final class SubscriptionDdl {
         var seen = new HashSet<String>();
         for (var name : publications) {
             if (!seen.add(name)) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_OBJECT,
+                throw SqlErrors.duplicateObject(
                         "publication name \"" + name + "\" used more than once");
             }
         }
@@ -185,7 +183,7 @@ public final class SubscriptionDdl {
                                     null,
                                     -1));
             if (found.index() != null) {
-                throw DdlErrors.wrongKind(found.name(), "a table");
+                throw ObjectErrors.wrongKind(found.name(), "a table");
             }
             TableApplier.checkKind(found.relation(), name.schema());
             if (!unpublished.remove(found.relation().oid())) {
@@ -240,7 +238,7 @@ public final class SubscriptionDdl {
         options.applyTo(draft);
         if (draft.slot == null) {
             if (before.isEnabledIn(clusterId())) {
-                throw notNow("cannot set slot_name = NONE for enabled subscription");
+                throw SqlErrors.wrongState("cannot set slot_name = NONE for enabled subscription");
             }
             draft.isEnabled = false;
         }
@@ -248,7 +246,7 @@ public final class SubscriptionDdl {
 
     private void enable(SubscriptionDraft draft) {
         if (draft.slot == null) {
-            throw notNow("cannot enable subscription that does not have a slot name");
+            throw SqlErrors.wrongState("cannot enable subscription that does not have a slot name");
         }
         if (draft.cluster != clusterId()) {
             ddl.warn(
@@ -263,14 +261,13 @@ public final class SubscriptionDdl {
 
     private void skip(Subscription subscription, long lsn) {
         if (!ddl.permissions().isSuperuser()) {
-            throw DdlPermissions.denied("must be superuser to skip transaction");
+            throw SqlErrors.denied("must be superuser to skip transaction");
         }
         long origin = store(subscription).origin().remoteLsn();
         if (lsn != 0 && Long.compareUnsigned(lsn, origin) < 0) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "skip WAL location (LSN %s) must be greater than origin LSN %s"
-                            .formatted(
-                                    SubscriptionStore.text(lsn), SubscriptionStore.text(origin)));
+                            .formatted(LsnText.of(lsn), LsnText.of(origin)));
         }
         store(subscription).putSkipLsn(lsn);
     }
@@ -283,20 +280,15 @@ public final class SubscriptionDdl {
         var names = new LinkedHashSet<>(before.publications());
         for (var name : statement.publications()) {
             if (statement.action() == AlterSubscriptionAction.ADD && !names.add(name)) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_OBJECT,
+                throw SqlErrors.duplicateObject(
                         "publication \"" + name + "\" is already in " + before);
             }
             if (statement.action() == AlterSubscriptionAction.DROP && !names.remove(name)) {
-                throw new SqlException(
-                        SqlState.INVALID_OBJECT_DEFINITION,
-                        "publication \"" + name + "\" is not in " + before);
+                throw SqlErrors.invalidObject("publication \"" + name + "\" is not in " + before);
             }
         }
         if (names.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    "cannot drop all the publications from a subscription");
+            throw SqlErrors.invalidObject("cannot drop all the publications from a subscription");
         }
         return List.copyOf(names);
     }
@@ -305,7 +297,7 @@ public final class SubscriptionDdl {
         boolean isPlain = action == AlterSubscriptionAction.REFRESH;
         var what = isPlain ? "ALTER SUBSCRIPTION ... REFRESH" : "ALTER SUBSCRIPTION with refresh";
         if (!subscription.isEnabledIn(clusterId())) {
-            throw notNow(what + " is not allowed for disabled subscriptions")
+            throw SqlErrors.wrongState(what + " is not allowed for disabled subscriptions")
                     .withHint(
                             isPlain
                                     ? null
@@ -331,7 +323,7 @@ public final class SubscriptionDdl {
         var draft = new SubscriptionDraft(owned(name));
         var role = ddl.view().role(owner);
         if (role == null || !role.isSuperuser()) {
-            throw DdlPermissions.denied(
+            throw SqlErrors.denied(
                             "permission denied to change owner of subscription \"" + name + "\"")
                     .withHint("The owner of a subscription must be a superuser.");
         }
@@ -377,9 +369,5 @@ public final class SubscriptionDdl {
 
     private long clusterId() {
         return ddl.context.env().engine().cluster().id();
-    }
-
-    private static SqlException notNow(String message) {
-        return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
     }
 }

@@ -1,9 +1,10 @@
 package dev.mainstay.sql.ddl.replication;
 
 import dev.mainstay.sql.ast.DefElem;
-import dev.mainstay.sql.ddl.DdlErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -42,10 +43,10 @@ final class SubscriptionOptions {
         for (var option : options) {
             var name = option.defname();
             if (!known.contains(name)) {
-                throw syntax("unrecognized subscription parameter: \"" + name + "\"");
+                throw SqlErrors.syntax("unrecognized subscription parameter: \"" + name + "\"");
             }
             if (texts.containsKey(name) || flags.containsKey(name)) {
-                throw syntax("conflicting or redundant options").at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
             if (TEXTS.contains(name)) {
                 texts.put(name, text(option));
@@ -58,7 +59,7 @@ final class SubscriptionOptions {
     private static String text(DefElem option) {
         var text = option.text();
         if (text == null) {
-            throw syntax(option.defname() + " requires a parameter");
+            throw StatementErrors.needsParameter(option.defname());
         }
         if (option.defname().equals("synchronous_commit")) {
             return level(text);
@@ -76,7 +77,7 @@ final class SubscriptionOptions {
             case "true", "yes", "1" -> "on";
             case "false", "no", "0" -> "off";
             default ->
-                    throw DdlErrors.invalidParameter(
+                    throw SqlErrors.invalidParameter(
                                     "invalid value for parameter \"synchronous_commit\": \""
                                             + text
                                             + "\"")
@@ -109,7 +110,7 @@ final class SubscriptionOptions {
         return switch (Objects.requireNonNullElse(option.text(), "true").toLowerCase(Locale.ROOT)) {
             case "true", "on", "1" -> true;
             case "false", "off", "0" -> false;
-            default -> throw syntax(option.defname() + " requires a Boolean value");
+            default -> throw StatementErrors.needsBoolean(option.defname());
         };
     }
 
@@ -129,7 +130,7 @@ final class SubscriptionOptions {
             if (NONE.equals(texts.get("slot_name")) && isOn(name, connects)) {
                 throw flags.containsKey(name)
                         ? exclusive("slot_name = NONE", name)
-                        : syntax(
+                        : SqlErrors.syntax(
                                 "subscription with slot_name = NONE must also set "
                                         + name
                                         + " = false");
@@ -163,16 +164,12 @@ final class SubscriptionOptions {
         }
         long lsn = (Long) Types.get(Oids.PG_LSN).codec().parse(text, -1, Formats.DEFAULT);
         if (lsn == 0) {
-            throw DdlErrors.invalidParameter("invalid WAL location (LSN): " + text);
+            throw SqlErrors.invalidParameter("invalid WAL location (LSN): " + text);
         }
         return lsn;
     }
 
     private static SqlException exclusive(String first, String flag) {
-        return syntax(first + " and " + flag + " = true are mutually exclusive options");
-    }
-
-    private static SqlException syntax(String message) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message);
+        return SqlErrors.syntax(first + " and " + flag + " = true are mutually exclusive options");
     }
 }

@@ -4,6 +4,8 @@ import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.Setting;
@@ -29,9 +31,7 @@ public final class AlterSystem {
 
     public void set(VariableSetStmt statement) {
         if (!ddl.permissions().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "must be superuser to execute ALTER SYSTEM command");
+            throw SqlErrors.denied("must be superuser to execute ALTER SYSTEM command");
         }
         var name = statement.name();
         int mark = name == null ? -1 : name.indexOf(RoleSettings.ON_MEMBER);
@@ -51,9 +51,7 @@ public final class AlterSystem {
     private static Setting find(String name) {
         var setting = SettingList.find(name);
         if (setting == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "unrecognized configuration parameter \"" + name + "\"");
+            throw ObjectErrors.noSetting(name);
         }
         return setting;
     }
@@ -76,8 +74,7 @@ public final class AlterSystem {
         }
         var key = name + RoleSettings.ON_MEMBER + member;
         if (!ddl.view().system().containsKey(key) && !ddl.memberNames().contains(member)) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "member \"" + member + "\" does not exist");
+            throw ObjectErrors.noMember(member);
         }
         var plain = new VariableSetStmt(statement.kind(), name, statement.args(), List.of(), false);
         new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, plain, key);

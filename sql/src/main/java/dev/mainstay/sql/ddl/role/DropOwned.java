@@ -17,15 +17,13 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GrantList;
 import dev.mainstay.sql.ddl.OwnerGrants;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.ddl.replication.PublicationDdl;
 import dev.mainstay.sql.ddl.table.PolicyDdl;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.ArrayList;
@@ -49,11 +47,10 @@ public final class DropOwned {
         for (var spec : statement.roles()) {
             int role = ddl.role(spec);
             if (!ddl.permissions().hasPrivilegesOf(role)) {
-                throw DdlPermissions.denied("permission denied to drop objects");
+                throw SqlErrors.denied("permission denied to drop objects");
             }
-            if (Integer.compareUnsigned(role, CatalogKeys.FIRST_OID) < 0) {
-                throw new SqlException(
-                        SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            if (CatalogKeys.isBuiltIn(role)) {
+                throw SqlErrors.stillDependedOn(
                         "cannot drop objects owned by role %s because they are required by the database system"
                                 .formatted(spec.text()));
             }

@@ -22,12 +22,12 @@ import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GrantList;
 import dev.mainstay.sql.ddl.OwnerGrants;
 import dev.mainstay.sql.ddl.RoutineNames;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -54,7 +54,7 @@ public final class GrantDdl {
     public void run(GrantStmt statement) {
         var grantor = statement.grantor();
         if (grantor != null && ddl.role(grantor) != ddl.owner()) {
-            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "grantor must be current user");
+            throw SqlErrors.notSupported("grantor must be current user");
         }
         for (var target : targets(statement)) {
             var whole = new StringBuilder();
@@ -149,10 +149,7 @@ public final class GrantDdl {
         return switch (type) {
             case TABLE, SEQUENCE -> relation(type, names);
             case SCHEMA -> {
-                var namespace = ddl.view().namespace(names.getFirst());
-                if (namespace == null) {
-                    throw DdlErrors.noSchema(names.getFirst());
-                }
+                var namespace = ddl.view().requireNamespace(names.getFirst());
                 yield RolePrivileges.schema(namespace);
             }
             case DATABASE -> RolePrivileges.database(ddl.view().requireDatabase(names.getFirst()));
@@ -185,7 +182,7 @@ public final class GrantDdl {
                     .withHint("Set the privileges of the element type instead.");
         }
         if (written == ObjectType.DOMAIN && type.kind() != TypeKind.DOMAIN) {
-            throw DdlErrors.wrongKind(type.name(), "a domain");
+            throw ObjectErrors.wrongKind(type.name(), "a domain");
         }
         var target = RolePrivileges.type(ddl.view(), oid);
         if (target == null) {
@@ -198,14 +195,13 @@ public final class GrantDdl {
         var schema = QualifiedName.ofRelation(names, ddl.view()).schema();
         var found = ddl.find(schema, names.getLast());
         if (found == null) {
-            throw DdlErrors.noRelation(String.join(".", names));
+            throw ObjectErrors.noRelation(String.join(".", names));
         }
         if (found.index() != null) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "\"" + found.name() + "\" is an index");
+            throw SqlErrors.wrongObjectType("\"" + found.name() + "\" is an index");
         }
         if (type == ObjectType.SEQUENCE && found.kind() != RelationKind.SEQUENCE) {
-            throw DdlErrors.wrongKind(found.name(), "a sequence");
+            throw ObjectErrors.wrongKind(found.name(), "a sequence");
         }
         return RolePrivileges.table(found.relation(), 0);
     }
@@ -217,7 +213,7 @@ public final class GrantDdl {
         }
         var named = AclPrivilege.named(name.toUpperCase(Locale.ROOT));
         if (named == null) {
-            throw DdlErrors.syntax("unrecognized privilege type \"" + name + "\"");
+            throw SqlErrors.syntax("unrecognized privilege type \"" + name + "\"");
         }
         // GRANT ON TABLE may name a sequence.
         boolean isFine =
@@ -244,10 +240,7 @@ public final class GrantDdl {
         }
         var letters = letters(privilege, AclKind.COLUMN, ObjectType.COLUMN);
         for (var name : privilege.cols()) {
-            var column = relation.column(name);
-            if (column == null) {
-                throw DdlErrors.noColumn(name, relation.name());
-            }
+            var column = relation.requireColumn(name);
             change(statement, RolePrivileges.table(relation, column.number()), letters);
         }
     }
@@ -258,7 +251,7 @@ public final class GrantDdl {
         var grantor = privileges.grantor(target, wanted);
         var letters = grantor.privileges();
         if (letters.isEmpty() && !privileges.hasAny(target)) {
-            throw DdlPermissions.denied("permission denied for " + name);
+            throw SqlErrors.denied("permission denied for " + name);
         }
         // With ALL, it is no cause for a warning that only some privileges can be granted.
         if (letters.isEmpty() || (letters.length() < wanted.length() && !isAll(statement))) {
@@ -288,9 +281,7 @@ public final class GrantDdl {
         var supported = changed.withoutUnsupported();
         if (!statement.isGrant() && !supported.equals(changed)) {
             if (statement.behavior() != DropBehavior.CASCADE) {
-                throw new SqlException(
-                                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                                "dependent privileges exist")
+                throw SqlErrors.stillDependedOn("dependent privileges exist")
                         .withHint("Use CASCADE to revoke them too.");
             }
             changed = supported;

@@ -21,7 +21,6 @@ import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
@@ -34,8 +33,9 @@ import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.ddl.type.TypeDdl;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.ArrayList;
@@ -164,10 +164,7 @@ public final class OwnershipDdl {
         int owner = ddl.role(statement.newowner());
         var names = statement.object().names();
         if (statement.objectType() == ObjectType.SCHEMA) {
-            var namespace = ddl.view().namespace(names.getFirst());
-            if (namespace == null) {
-                throw DdlErrors.noSchema(names.getFirst());
-            }
+            var namespace = ddl.view().requireNamespace(names.getFirst());
             ddl.permissions().checkOwner(namespace);
             ddl.permissions().checkNewSchemaOwner(owner);
             ddl.put(new Namespace(namespace.oid(), namespace.name(), owner));
@@ -228,7 +225,7 @@ public final class OwnershipDdl {
         var known = ddl.view().type(oid);
         var relation = known == null ? null : ddl.view().relation(known.relation());
         if (relation == null) {
-            throw DdlErrors.noType(written.text());
+            throw ObjectErrors.noType(written.text());
         }
         ddl.permissions().checkTypeOwner(oid, relation.owner());
         ddl.permissions().checkNewOwner(owner, relation.namespace());
@@ -238,9 +235,8 @@ public final class OwnershipDdl {
     /// REASSIGN OWNED.
     public void reassign(int from, int to) {
         var role = ddl.view().role(from);
-        if (role != null && Integer.compareUnsigned(from, CatalogKeys.FIRST_OID) < 0) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+        if (role != null && CatalogKeys.isBuiltIn(from)) {
+            throw SqlErrors.stillDependedOn(
                     "cannot reassign ownership of objects owned by role "
                             + role.name()
                             + " because they are required by the database system");

@@ -16,12 +16,14 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
@@ -48,8 +50,7 @@ public final class RoleDdl {
         checkNotReserved(name);
         new RolePermissions(ddl).checkCreate(statement.options());
         if (ddl.view().role(name) != null || ddl.editor.isTaken(CatalogPrefix.ROLE, 0, name)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
+            throw SqlErrors.duplicateObject("role \"" + name + "\" already exists");
         }
         boolean canLogin = statement.stmtType() == RoleStmtType.USER;
         var role =
@@ -99,8 +100,7 @@ public final class RoleDdl {
         var options = new LinkedHashMap<String, DefElem>();
         for (var option : list) {
             if (options.put(option.defname(), option) != null) {
-                throw DdlErrors.syntax("conflicting or redundant options")
-                        .at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
         }
         return options;
@@ -117,7 +117,7 @@ public final class RoleDdl {
         if (limit != null) {
             connections = Integer.parseInt(String.valueOf(limit.text()));
             if (connections < -1) {
-                throw DdlErrors.invalidParameter("invalid connection limit: " + connections);
+                throw SqlErrors.invalidParameter("invalid connection limit: " + connections);
             }
         }
         var password = options.get("password");
@@ -150,8 +150,7 @@ public final class RoleDdl {
             return text;
         }
         if (text.matches("md5[0-9a-f]{32}")) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED, "MD5 passwords are not supported")
+            throw SqlErrors.notSupported("MD5 passwords are not supported")
                     .withHint("Give the password itself, or its SCRAM-SHA-256 verifier.");
         }
         return ScramSecret.of(text).text();
@@ -166,7 +165,7 @@ public final class RoleDdl {
     }
 
     public void alter(AlterRoleStmt statement) {
-        var role = get(ddl.role(statement.role()));
+        var role = ddl.view().requireRole(ddl.role(statement.role()));
         checkNotReserved(role.name());
         new RolePermissions(ddl).checkAlter(role, statement.options());
         ddl.editor.lock(role, RowLockMode.NO_KEY_UPDATE);
@@ -185,26 +184,18 @@ public final class RoleDdl {
         ddl.put(changed(role, options(statement.options())));
     }
 
-    private Role get(int oid) {
-        var role = ddl.view().role(oid);
-        if (role == null) {
-            throw DdlErrors.noRole(Integer.toUnsignedString(oid));
-        }
-        return role;
-    }
-
     public void drop(DropRoleStmt statement) {
         new RolePermissions(ddl).checkDrop();
         for (var spec : statement.roles()) {
             var known = spec.rolename() == null ? null : ddl.view().role(spec.text());
             if (known == null && spec.roletype() == RoleSpec.Type.NAMED) {
                 if (!statement.missingOk()) {
-                    throw DdlErrors.noRole(spec.text());
+                    throw ObjectErrors.noRole(spec.text());
                 }
                 ddl.notice("role \"" + spec.text() + "\" does not exist, skipping");
                 continue;
             }
-            drop(get(ddl.role(spec)));
+            drop(ddl.view().requireRole(ddl.role(spec)));
         }
     }
 
@@ -216,9 +207,8 @@ public final class RoleDdl {
             throw new SqlException(SqlState.OBJECT_IN_USE, "session user cannot be dropped");
         }
         new RolePermissions(ddl).checkDrop(role);
-        if (Integer.compareUnsigned(role.oid(), CatalogKeys.FIRST_OID) < 0) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+        if (CatalogKeys.isBuiltIn(role.oid())) {
+            throw SqlErrors.stillDependedOn(
                     "cannot drop role %s because it is required by the database system"
                             .formatted(role.name()));
         }
@@ -226,8 +216,7 @@ public final class RoleDdl {
         ddl.locks.lockExclusively(role);
         var owned = new OwnershipDdl(ddl).describeDependents(role.oid());
         if (!owned.isEmpty()) {
-            throw new SqlException(
-                            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                             "role \"%s\" cannot be dropped because some objects depend on it"
                                     .formatted(role.name()))
                     .withDetail(String.join("\n", owned));
@@ -290,8 +279,7 @@ public final class RoleDdl {
 
     private void join(int role, int member, boolean isAdmin) {
         if (role == BuiltInObjects.DATABASE_OWNER || member == BuiltInObjects.DATABASE_OWNER) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR,
+            throw SqlErrors.internal(
                     "role \"pg_database_owner\" cannot "
                             + (role == BuiltInObjects.DATABASE_OWNER
                                     ? "have explicit members"
@@ -301,13 +289,17 @@ public final class RoleDdl {
             throw new SqlException(
                     SqlState.INVALID_GRANT_OPERATION,
                     "role \"%s\" is a member of role \"%s\""
-                            .formatted(get(role).name(), get(member).name()));
+                            .formatted(
+                                    ddl.view().requireRole(role).name(),
+                                    ddl.view().requireRole(member).name()));
         }
         var known = membership(role, member);
         if (known != null && (known.isAdmin() || !isAdmin)) {
             ddl.notice(
                     "role \"%s\" is already a member of role \"%s\""
-                            .formatted(get(member).name(), get(role).name()));
+                            .formatted(
+                                    ddl.view().requireRole(member).name(),
+                                    ddl.view().requireRole(role).name()));
             return;
         }
         ddl.put(new RoleMembership(role, member, ddl.owner(), isAdmin));
@@ -319,7 +311,9 @@ public final class RoleDdl {
             ddl.warn(
                     SqlState.WARNING,
                     "role \"%s\" is not a member of role \"%s\""
-                            .formatted(get(member).name(), get(role).name()));
+                            .formatted(
+                                    ddl.view().requireRole(member).name(),
+                                    ddl.view().requireRole(role).name()));
         } else if (onlyAdmin) {
             ddl.put(new RoleMembership(role, member, known.grantor(), false));
         } else {
@@ -336,12 +330,13 @@ public final class RoleDdl {
         }
         int oid = role == null ? 0 : ddl.role(role);
         if (role != null) {
-            checkNotReserved(get(oid).name());
+            checkNotReserved(ddl.view().requireRole(oid).name());
         }
         if (role == null && name != null) {
             var _ = new DatabaseDdl(ddl).owned(name);
         } else {
-            new RolePermissions(ddl).checkSettings(role == null ? null : get(oid));
+            new RolePermissions(ddl)
+                    .checkSettings(role == null ? null : ddl.view().requireRole(oid));
         }
         set(database, oid, statement.setstmt());
     }

@@ -4,9 +4,8 @@ import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +18,7 @@ public final class RolePermissions {
 
     public RolePermissions(DdlStatement ddl) {
         this.ddl = ddl;
-        this.user = get(ddl.owner());
-    }
-
-    private Role get(int oid) {
-        var role = ddl.view().role(oid);
-        if (role == null) {
-            throw DdlErrors.noRole(Integer.toUnsignedString(oid));
-        }
-        return role;
+        this.user = ddl.view().requireRole(ddl.owner());
     }
 
     private boolean createsRoles() {
@@ -36,7 +27,7 @@ public final class RolePermissions {
 
     private void checkSuperuser(boolean isNeeded, String what) {
         if (isNeeded && !user.isSuperuser()) {
-            throw DdlPermissions.denied("must be superuser" + what);
+            throw SqlErrors.denied("must be superuser" + what);
         }
     }
 
@@ -51,7 +42,7 @@ public final class RolePermissions {
             checkSuperuser(isOn(option, "bypassrls"), " to create bypassrls users");
         }
         if (!createsRoles()) {
-            throw DdlPermissions.denied("permission denied to create role");
+            throw SqlErrors.denied("permission denied to create role");
         }
     }
 
@@ -68,7 +59,7 @@ public final class RolePermissions {
 
         boolean isOwnPassword = role.oid() == user.oid() && names.equals(List.of("password"));
         if (!createsRoles() && !isOwnPassword) {
-            throw DdlPermissions.denied("permission denied");
+            throw SqlErrors.denied("permission denied");
         }
     }
 
@@ -80,13 +71,13 @@ public final class RolePermissions {
         }
         checkSuperuser(role.isSuperuser(), " to alter superusers");
         if (!createsRoles() && role.oid() != user.oid()) {
-            throw DdlPermissions.denied("permission denied");
+            throw SqlErrors.denied("permission denied");
         }
     }
 
     void checkDrop() {
         if (!createsRoles()) {
-            throw DdlPermissions.denied("permission denied to drop role");
+            throw SqlErrors.denied("permission denied to drop role");
         }
     }
 
@@ -97,23 +88,23 @@ public final class RolePermissions {
     public void checkRename(Role role) {
         checkSuperuser(role.isSuperuser(), " to rename superusers");
         if (!createsRoles()) {
-            throw DdlPermissions.denied("permission denied to rename role");
+            throw SqlErrors.denied("permission denied to rename role");
         }
     }
 
     public void checkComment(int role) {
-        checkSuperuser(get(role).isSuperuser(), "");
+        checkSuperuser(ddl.view().requireRole(role).isSuperuser(), "");
         if (!createsRoles()) {
-            throw DdlPermissions.denied("must have CREATEROLE privilege");
+            throw SqlErrors.denied("must have CREATEROLE privilege");
         }
     }
 
     /// Checks that the current role may grant and revoke membership in a role.
     void checkMembers(int oid) {
-        var role = get(oid);
+        var role = ddl.view().requireRole(oid);
         checkSuperuser(role.isSuperuser(), " to alter superusers");
         if (!createsRoles() && !new RolePrivileges(ddl.view(), user).isAdminOf(oid)) {
-            throw DdlPermissions.denied("must have admin option on role \"" + role.name() + "\"");
+            throw SqlErrors.denied("must have admin option on role \"" + role.name() + "\"");
         }
     }
 
@@ -125,7 +116,7 @@ public final class RolePermissions {
         var permissions = ddl.permissions();
         if (!permissions.hasPrivilegesOf(to)
                 || !from.stream().allMatch(role -> permissions.hasPrivilegesOf(ddl.role(role)))) {
-            throw DdlPermissions.denied("permission denied to reassign objects");
+            throw SqlErrors.denied("permission denied to reassign objects");
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RoutineNames;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CastCatalog;
@@ -54,11 +55,10 @@ public final class CastDdl {
         if (source.oid() == target.oid()) {
             throw function != null && function.argumentTypes().size() > 1
                     ? SqlException.unsupported("a user-defined length cast")
-                    : invalid("source data type and target data type are the same");
+                    : SqlErrors.invalidObject("source data type and target data type are the same");
         }
         if (CastCatalog.of(ddl.view(), source.oid(), target.oid()) != null) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, describe(source, target) + " already exists");
+            throw SqlErrors.duplicateObject(describe(source, target) + " already exists");
         }
         ddl.put(
                 new UserCast(
@@ -77,8 +77,7 @@ public final class CastDdl {
 
     private void checkType(PgType type, String side) {
         if (type.kind() == TypeKind.PSEUDO) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     side + " data type " + TypeNames.format(type) + " is a pseudo-type");
         }
         ddl.permissions().checkUsage(type.oid());
@@ -97,54 +96,54 @@ public final class CastDdl {
                         named.args() == null ? null : new RoutineNames(ddl).types(named.args()));
         var parameters = function.argumentTypes();
         if (parameters.isEmpty() || parameters.size() > 3) {
-            throw invalid("cast function must take one to three arguments");
+            throw SqlErrors.invalidObject("cast function must take one to three arguments");
         }
         if (!functions.isBinaryCoercible(source.oid(), parameters.getFirst())) {
-            throw invalid(
+            throw SqlErrors.invalidObject(
                     "argument of cast function must match or be binary-coercible from source data"
                             + " type");
         }
         if (parameters.size() > 1 && parameters.get(1) != Oids.INT4) {
-            throw invalid("second argument of cast function must be type integer");
+            throw SqlErrors.invalidObject("second argument of cast function must be type integer");
         }
         if (parameters.size() > 2 && parameters.get(2) != Oids.BOOL) {
-            throw invalid("third argument of cast function must be type boolean");
+            throw SqlErrors.invalidObject("third argument of cast function must be type boolean");
         }
         if (!functions.isBinaryCoercible(function.returnType(), target.oid())) {
-            throw invalid(
+            throw SqlErrors.invalidObject(
                     "return data type of cast function must match or be binary-coercible to target"
                             + " data type");
         }
         if (function.kind() != RoutineKind.FUNCTION) {
-            throw invalid("cast function must be a normal function");
+            throw SqlErrors.invalidObject("cast function must be a normal function");
         }
         if (function.returnsSet()) {
-            throw invalid("cast function must not return a set");
+            throw SqlErrors.invalidObject("cast function must not return a set");
         }
         return function;
     }
 
     private void checkSameValues(PgType source, PgType target) {
         if (!ddl.permissions().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "must be superuser to create a cast WITHOUT FUNCTION");
+            throw SqlErrors.denied("must be superuser to create a cast WITHOUT FUNCTION");
         }
         var from = TypeStorage.of(source.oid(), ddl.view());
         var to = TypeStorage.of(target.oid(), ddl.view());
         if (from.length() != to.length()
                 || from.isByValue() != to.isByValue()
                 || from.align() != to.align()) {
-            throw invalid("source and target data types are not physically compatible");
+            throw SqlErrors.invalidObject(
+                    "source and target data types are not physically compatible");
         }
         for (var type : List.of(source, target)) {
             if (type.kind() == TypeKind.DOMAIN) {
-                throw invalid("domain data types must not be marked binary-compatible");
+                throw SqlErrors.invalidObject(
+                        "domain data types must not be marked binary-compatible");
             }
             if (type.isArray()
                     || type.kind() == TypeKind.COMPOSITE
                     || type.kind() == TypeKind.ENUM) {
-                throw invalid(
+                throw SqlErrors.invalidObject(
                         (type.isArray() ? "array" : type.kind().name().toLowerCase(Locale.ROOT))
                                 + " data types are not binary-compatible");
             }
@@ -162,14 +161,12 @@ public final class CastDdl {
         var source = type(types, 0);
         var target = type(types, 1);
         if (CastCatalog.of(ddl.view(), source.oid(), target.oid()) == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, describe(source, target) + " does not exist");
+            throw SqlErrors.undefinedObject(describe(source, target) + " does not exist");
         }
         checkOwner(source, target);
         var cast = UserCast.find(ddl.view(), source.oid(), target.oid());
         if (cast == null) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                     "cannot drop cast from %s to %s because it is required by the database system"
                             .formatted(TypeNames.format(source), TypeNames.format(target)));
         }
@@ -179,8 +176,7 @@ public final class CastDdl {
     private void checkOwner(PgType source, PgType target) {
         if (!ddl.permissions().hasPrivilegesOf(owner(source))
                 && !ddl.permissions().hasPrivilegesOf(owner(target))) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                     "must be owner of type %s or type %s"
                             .formatted(TypeNames.format(source), TypeNames.format(target)));
         }
@@ -200,9 +196,5 @@ public final class CastDdl {
                 + TypeNames.format(source)
                 + " to type "
                 + TypeNames.format(target);
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_OBJECT_DEFINITION, message);
     }
 }

@@ -12,10 +12,9 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.QueryReferences;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.PolymorphicTypes;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -68,7 +67,7 @@ public final class CreateAggregate {
         var plain = implementation(PLAIN);
         var moving = options.has("mstype") ? implementation(MOVING) : null;
         if (moving != null && moving.result != plain.result) {
-            throw invalid(
+            throw SqlErrors.invalidFunction(
                     "moving-aggregate implementation returns type %s, but plain implementation returns type %s"
                             .formatted(name(moving.result), name(plain.result)));
         }
@@ -87,10 +86,10 @@ public final class CreateAggregate {
                                 List.of(Oids.BYTEA, Oids.INTERNAL)),
                         sortOperator()));
         if (!RoutineSignatures.isDeducible(plain.result, inputs)) {
-            throw new SqlException(SqlState.DATATYPE_MISMATCH, "cannot determine result data type");
+            throw SqlErrors.typeMismatch("cannot determine result data type");
         }
         if (plain.result == Oids.INTERNAL) {
-            throw invalid("unsafe use of pseudo-type \"internal\"");
+            throw SqlErrors.invalidFunction("unsafe use of pseudo-type \"internal\"");
         }
         checkRunnable(plain.implementation);
         draft.returnType(plain.result)
@@ -106,25 +105,26 @@ public final class CreateAggregate {
     private void checkRequiredOptions() {
         for (var option : List.of("stype", "sfunc")) {
             if (!options.has(option)) {
-                throw invalid("aggregate " + option + " must be specified");
+                throw SqlErrors.invalidFunction("aggregate " + option + " must be specified");
             }
         }
         if (options.flag("hypothetical")) {
-            throw invalid("only ordered-set aggregates can be hypothetical");
+            throw SqlErrors.invalidFunction("only ordered-set aggregates can be hypothetical");
         }
         for (var option : List.of("msfunc", "minvfunc")) {
             if (options.has("mstype") && !options.has(option)) {
-                throw invalid(
+                throw SqlErrors.invalidFunction(
                         "aggregate " + option + " must be specified when mstype is specified");
             }
         }
         for (var option : List.of("msfunc", "minvfunc", "mfinalfunc", "msspace", "minitcond")) {
             if (options.has(option) && !options.has("mstype")) {
-                throw invalid("aggregate " + option + " must not be specified without mstype");
+                throw SqlErrors.invalidFunction(
+                        "aggregate " + option + " must not be specified without mstype");
             }
         }
         if (options.has("serialfunc") != options.has("deserialfunc")) {
-            throw invalid(
+            throw SqlErrors.invalidFunction(
                     "must specify both or neither of serialization and deserialization functions");
         }
     }
@@ -133,12 +133,13 @@ public final class CreateAggregate {
         var base = options.text("basetype");
         if (statement.args() != null) {
             if (base != null) {
-                throw invalid("basetype is redundant with aggregate input type specification");
+                throw SqlErrors.invalidFunction(
+                        "basetype is redundant with aggregate input type specification");
             }
             return statement.args();
         }
         if (base == null) {
-            throw invalid("aggregate input type must be specified");
+            throw SqlErrors.invalidFunction("aggregate input type must be specified");
         }
         return base.equalsIgnoreCase("any")
                 ? List.of()
@@ -153,8 +154,7 @@ public final class CreateAggregate {
             case "restricted" -> ParallelSafety.RESTRICTED;
             case "unsafe" -> ParallelSafety.UNSAFE;
             default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
         };
     }
@@ -172,13 +172,13 @@ public final class CreateAggregate {
         if (isStrict(transition)
                 && initial == null
                 && (inputs.isEmpty() || !functions.isBinaryCoercible(inputs.getFirst(), state))) {
-            throw invalid(
+            throw SqlErrors.invalidFunction(
                     "must not omit initial value when transition function is strict and transition"
                             + " type is not compatible with input type");
         }
         int inverse = returning(state, prefix + "invfunc", "inverse transition", all);
         if (inverse != 0 && isStrict(inverse) != isStrict(transition)) {
-            throw invalid(
+            throw SqlErrors.invalidFunction(
                     "strictness of aggregate's forward and inverse transition functions must"
                             + " match");
         }
@@ -188,7 +188,8 @@ public final class CreateAggregate {
                         ? find(prefix + "finalfunc", isExtra ? all : List.of(state))
                         : null;
         if (last != null && isExtra && last.procedure().isStrict()) {
-            throw invalid("final function with extra arguments must not be declared STRICT");
+            throw SqlErrors.invalidFunction(
+                    "final function with extra arguments must not be declared STRICT");
         }
         return new Checked(
                 new Implementation(
@@ -207,17 +208,18 @@ public final class CreateAggregate {
         int state = routines.type(options.type(prefix + "stype"));
         boolean isPseudo = Objects.requireNonNull(ddl.view().type(state)).kind() == TypeKind.PSEUDO;
         if (isPseudo
-                && !PolymorphicTypes.isPolymorphic(state)
+                && !Oids.isPolymorphic(state)
                 && !(state == Oids.INTERNAL && ddl.permissions().isSuperuser())) {
-            throw invalid("aggregate transition data type cannot be " + name(state));
+            throw SqlErrors.invalidFunction(
+                    "aggregate transition data type cannot be " + name(state));
         }
         if (prefix.equals(PLAIN) && options.has("serialfunc") && state != Oids.INTERNAL) {
-            throw invalid(
+            throw SqlErrors.invalidFunction(
                     "serialization functions may be specified only when the aggregate transition"
                             + " data type is internal");
         }
         if (!RoutineSignatures.isDeducible(state, inputs)) {
-            throw invalid("cannot determine transition data type");
+            throw SqlErrors.invalidFunction("cannot determine transition data type");
         }
         return state;
     }
@@ -228,8 +230,7 @@ public final class CreateAggregate {
             case "shareable" -> 's';
             case "read_write" -> 'w';
             default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "parameter \""
                                     + option
                                     + "\" must be READ_ONLY, SHAREABLE, or READ_WRITE");
@@ -243,8 +244,7 @@ public final class CreateAggregate {
         }
         var found = find(option, arguments);
         if (found.result() != result) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "return type of %s function %s is not %s"
                             .formatted(purpose, options.text(option), name(result)));
         }
@@ -263,7 +263,8 @@ public final class CreateAggregate {
             return 0;
         }
         if (inputs.size() != 1) {
-            throw invalid("sort operator can only be specified for single-argument aggregates");
+            throw SqlErrors.invalidFunction(
+                    "sort operator can only be specified for single-argument aggregates");
         }
         int oid =
                 new OperatorDdl(ddl)
@@ -293,9 +294,5 @@ public final class CreateAggregate {
 
     private String name(int type) {
         return new StoredSqlWriter(ddl).typeName(type);
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
     }
 }

@@ -14,12 +14,13 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.catalog.RoutineBuilder;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.StandardBody;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.index.FunctionIndexes;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -110,7 +111,7 @@ public final class CreateRoutine {
                 text = defaultOf(value, type);
                 hasDefault = true;
             } else if (hasDefault && mode.isInput()) {
-                throw invalid(
+                throw SqlErrors.invalidFunction(
                         "input parameters after one with a default value must also have"
                                 + " defaults");
             }
@@ -126,7 +127,8 @@ public final class CreateRoutine {
                     (mode.isInput() && other.mode().isInput())
                             || (mode.isOutput() && other.mode().isOutput());
             if (clashes && !name.isEmpty() && other.name().equals(name)) {
-                throw invalid("parameter name \"" + name + "\" used more than once");
+                throw SqlErrors.invalidFunction(
+                        "parameter name \"" + name + "\" used more than once");
             }
         }
     }
@@ -135,10 +137,6 @@ public final class CreateRoutine {
         var stored = new StoredSqlWriter(ddl).parameter(value, type);
         references.addAll(stored.references(0, 0));
         return stored.text();
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
     }
 
     /// Resolves a type name. Errors have no position.
@@ -157,7 +155,7 @@ public final class CreateRoutine {
                         : TypeResolver.resolve(written, ddl.view()).type();
         ddl.permissions().checkUsage(type);
         var known = ddl.view().type(type);
-        if (known != null && Integer.compareUnsigned(type, CatalogKeys.FIRST_OID) >= 0) {
+        if (known != null && CatalogKeys.isUserDefined(type)) {
             int named = known.isArray() ? known.element() : type;
             references.add(new Reference(0, BuiltInObjects.CLASS_TYPE, named, 0));
         }
@@ -169,11 +167,11 @@ public final class CreateRoutine {
         var names = written.names();
         var found = ddl.find(QualifiedName.ofParent(names, ddl.view()));
         if (found == null) {
-            throw DdlErrors.noRelation(names.get(names.size() - 2));
+            throw ObjectErrors.noRelation(names.get(names.size() - 2));
         }
         var column = found.relation().column(names.getLast());
         if (column == null) {
-            throw DdlErrors.noColumn(names.getLast(), found.name());
+            throw ObjectErrors.noColumn(names.getLast(), found.name());
         }
         ddl.notice(
                 "type reference %s%%TYPE converted to %s"
@@ -193,14 +191,14 @@ public final class CreateRoutine {
                                 : Oids.RECORD;
         if (written == null) {
             if (implied == 0 && draft.kind() == RoutineKind.FUNCTION) {
-                throw invalid("function result type must be specified");
+                throw SqlErrors.invalidFunction("function result type must be specified");
             }
             draft.returnType(implied == 0 ? Oids.VOID : implied);
             return;
         }
         draft.returnType(type(written)).returnsSet(written.setof());
         if (implied != 0 && implied != draft.returnType()) {
-            throw invalid(
+            throw SqlErrors.invalidFunction(
                     "function result type must be %s because of OUT parameters"
                             .formatted(new StoredSqlWriter(ddl).typeName(implied)));
         }
@@ -214,7 +212,7 @@ public final class CreateRoutine {
             draft.language("sql");
         }
         if (draft.language().isEmpty()) {
-            throw invalid("no language specified");
+            throw SqlErrors.invalidFunction("no language specified");
         }
         switch (draft.language()) {
             case "sql", "plpgsql" -> {}
@@ -222,8 +220,7 @@ public final class CreateRoutine {
                     throw SqlException.unsupported(
                             "a function in the language " + draft.language());
             default ->
-                    throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
+                    throw SqlErrors.undefinedObject(
                             "language \"" + draft.language() + "\" does not exist");
         }
         if (statement.options().stream()
@@ -231,19 +228,20 @@ public final class CreateRoutine {
                         option.defname().equals("as")
                                 && option.arg() instanceof DefElem.Names(var parts)
                                 && parts.size() > 1)) {
-            throw invalid("only one AS item needed for language \"" + draft.language() + "\"");
+            throw SqlErrors.invalidFunction(
+                    "only one AS item needed for language \"" + draft.language() + "\"");
         }
         if (standard == null) {
             if (!hasSource) {
-                throw invalid("no function body specified");
+                throw SqlErrors.invalidFunction("no function body specified");
             }
             return;
         }
         if (hasSource) {
-            throw invalid("duplicate function body specified");
+            throw SqlErrors.invalidFunction("duplicate function body specified");
         }
         if (!draft.language().equals("sql")) {
-            throw invalid("inline SQL function body only valid for language SQL");
+            throw SqlErrors.invalidFunction("inline SQL function body only valid for language SQL");
         }
         var body = new StandardBody(ddl, draft.build());
         draft.source(body.text(standard)).isStandard(true);
@@ -276,7 +274,7 @@ public final class CreateRoutine {
         }
         ddl.permissions().checkOwner(known);
         if (known.kind() != draft.kind()) {
-            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
+            throw SqlErrors.wrongObjectType("cannot change routine kind")
                     .withDetail(
                             "\"%s\" is %s."
                                     .formatted(
@@ -289,7 +287,7 @@ public final class CreateRoutine {
         }
         var problem = incompatibility(known, draft);
         if (problem != null) {
-            throw invalid(problem)
+            throw SqlErrors.invalidFunction(problem)
                     .withHint(
                             "Use DROP %s %s first."
                                     .formatted(
@@ -339,8 +337,7 @@ public final class CreateRoutine {
         var routine = new RoutineNames(ddl).get(statement.objtype(), statement.func());
         ddl.permissions().checkOwner(routine);
         if (routine.kind() == RoutineKind.AGGREGATE) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "\""
                             + String.join(".", statement.func().names())
                             + "\" is an aggregate function");

@@ -10,12 +10,13 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserOperator.Hints;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -65,14 +66,14 @@ public final class OperatorDdl {
         ddl.checkCreatable(namespace, name);
         var options = new DefinitionOptions(ddl, "operator", statement.definition(), OPTIONS);
         if (!options.has("function")) {
-            throw invalid("operator function must be specified");
+            throw SqlErrors.invalidFunction("operator function must be specified");
         }
         int left = argument(options, "leftarg");
         int right = argument(options, "rightarg");
         if (right == 0) {
             throw left == 0
-                    ? invalid("operator argument types must be specified")
-                    : invalid("operator right argument type must be specified")
+                    ? SqlErrors.invalidFunction("operator argument types must be specified")
+                    : SqlErrors.invalidFunction("operator right argument type must be specified")
                             .withDetail("Postfix operators are not supported.");
         }
         var function =
@@ -117,7 +118,7 @@ public final class OperatorDdl {
             return 0;
         }
         if (options.type(option).setof()) {
-            throw invalid("SETOF type not allowed for operator argument");
+            throw SqlErrors.invalidFunction("SETOF type not allowed for operator argument");
         }
         int type = TypeResolver.resolve(options.type(option), ddl.view()).type();
         ddl.permissions().checkUsage(type);
@@ -139,12 +140,12 @@ public final class OperatorDdl {
     private static void checkLimits(DefinitionOptions options, int left, int result) {
         for (var limit : LIMITS) {
             if (options.has(limit.option) && limit.needsTwo && left == 0) {
-                throw invalid("only binary operators can " + limit.words);
+                throw SqlErrors.invalidFunction("only binary operators can " + limit.words);
             }
         }
         for (var limit : LIMITS) {
             if (options.has(limit.option) && limit.needsBoolean && result != Oids.BOOL) {
-                throw invalid("only boolean operators can " + limit.words);
+                throw SqlErrors.invalidFunction("only boolean operators can " + limit.words);
             }
         }
     }
@@ -172,7 +173,7 @@ public final class OperatorDdl {
         int right = isCommutator ? operator.left() : operator.right();
         var known = find(path(name), name.getLast(), left, right);
         if (known != null && known.oid() == operator.oid() && !isCommutator) {
-            throw invalid("operator cannot be its own negator or sort operator");
+            throw SqlErrors.invalidFunction("operator cannot be its own negator or sort operator");
         }
         var other =
                 known == null
@@ -211,8 +212,7 @@ public final class OperatorDdl {
         for (var option : statement.options()) {
             if (!Set.of("restrict", "join").contains(option.defname())) {
                 boolean isKnown = List.of(OPTIONS.split("[ =]", -1)).contains(option.defname());
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
+                throw SqlErrors.syntax(
                         "operator attribute \"%s\" %s"
                                 .formatted(
                                         option.defname(),
@@ -267,7 +267,9 @@ public final class OperatorDdl {
         var found = get(object);
         var address = new ObjectAddress(BuiltInObjects.CLASS_OPERATOR, found.oid(), 0);
         if (found.isCore()) {
-            throw DdlErrors.requiredBySystem(address, ddl.view());
+            throw SqlErrors.stillDependedOn(
+                    "cannot drop %s because it is required by the database system"
+                            .formatted(new ObjectDescriptions(ddl.view()).of(address)));
         }
         if (BuiltInOperators.of(found.oid()) == null
                 && !ddl.permissions().ownsSchema(found.namespace())) {
@@ -283,8 +285,7 @@ public final class OperatorDdl {
     private UserOperator owned(Operator found) {
         var operator = UserOperator.find(ddl.view(), found.oid());
         if (operator == null || !ddl.permissions().hasPrivilegesOf(operator.owner())) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of operator " + found.name());
+            throw SqlErrors.denied("must be owner of operator " + found.name());
         }
         return operator;
     }
@@ -292,7 +293,7 @@ public final class OperatorDdl {
     private Operator get(ObjectWithArgs object) {
         var types = new RoutineNames(ddl).types(Objects.requireNonNull(object.args()));
         if (types.getLast() == 0) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "postfix operators are not supported");
+            throw SqlErrors.syntax("postfix operators are not supported");
         }
         return get(object.names(), types.getFirst(), types.getLast());
     }
@@ -301,8 +302,7 @@ public final class OperatorDdl {
         var found = find(path(name), name.getLast(), left, right);
         if (found == null) {
             var types = new StoredSqlWriter(ddl);
-            throw new SqlException(
-                    SqlState.UNDEFINED_FUNCTION,
+            throw SqlErrors.undefinedFunction(
                     "operator does not exist: %s%s %s"
                             .formatted(
                                     left == 0 ? "" : types.typeName(left) + " ",
@@ -318,9 +318,5 @@ public final class OperatorDdl {
 
     private @Nullable Operator find(List<Integer> path, String name, int left, int right) {
         return OperatorCatalog.exact(OperatorCatalog.visible(ddl.view(), name, path), left, right);
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
     }
 }

@@ -3,12 +3,12 @@ package dev.mainstay.sql.ddl.routine;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoutineBuilder;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSettings;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
@@ -47,19 +47,16 @@ final class RoutineOptions {
         var seen = new HashSet<String>();
         for (var option : options) {
             if (!option.defname().equals("set") && !seen.add(option.defname())) {
-                throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options")
-                        .at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
             if (draft.kind() == RoutineKind.PROCEDURE && OF_FUNCTIONS.contains(option.defname())) {
-                throw new SqlException(
-                                SqlState.INVALID_FUNCTION_DEFINITION,
-                                "invalid attribute in procedure definition")
+                throw SqlErrors.invalidFunction("invalid attribute in procedure definition")
                         .at(option.location() + 1);
             }
             set(option);
         }
         if (!draft.rows().isEmpty() && !draft.returnsSet()) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "ROWS is not applicable when function does not return a set");
         }
     }
@@ -75,7 +72,7 @@ final class RoutineOptions {
             case "security" -> draft.isSecurityDefiner(isTrue);
             case "leakproof" -> {
                 if (isTrue && !ddl.permissions().isSuperuser()) {
-                    throw DdlPermissions.denied("only superuser can define a leakproof function");
+                    throw SqlErrors.denied("only superuser can define a leakproof function");
                 }
                 draft.isLeakproof(isTrue);
             }
@@ -96,7 +93,7 @@ final class RoutineOptions {
 
     private static String positive(String option, String text) {
         if (text.startsWith("-") || text.matches("[0.]*")) {
-            throw DdlErrors.invalidParameter(option + " must be positive");
+            throw SqlErrors.invalidParameter(option + " must be positive");
         }
         return text;
     }
@@ -105,8 +102,7 @@ final class RoutineOptions {
         return switch (text) {
             case "safe", "unsafe", "restricted" -> ParallelSafety.of(text.charAt(0));
             default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+                    throw SqlErrors.syntax(
                             "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
         };
     }

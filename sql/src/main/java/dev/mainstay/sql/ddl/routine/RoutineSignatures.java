@@ -3,8 +3,7 @@ package dev.mainstay.sql.ddl.routine;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Oids;
@@ -56,7 +55,7 @@ final class RoutineSignatures {
 
     private static void checkInput(Parameter input, boolean isAfterVariadic, CatalogView catalog) {
         if (isAfterVariadic) {
-            throw invalid("VARIADIC parameter must be the last input parameter");
+            throw SqlErrors.invalidFunction("VARIADIC parameter must be the last input parameter");
         }
         var type = catalog.type(input.type());
         boolean isArray =
@@ -64,27 +63,28 @@ final class RoutineSignatures {
                         || Set.of(Oids.ANYARRAY, Oids.ANYCOMPATIBLEARRAY, Oids.ANY)
                                 .contains(input.type());
         if (input.mode() == ParameterMode.VARIADIC && !isArray) {
-            throw invalid("VARIADIC parameter must be an array");
+            throw SqlErrors.invalidFunction("VARIADIC parameter must be an array");
         }
     }
 
     private static void checkOutput(
             Routine routine, Parameter output, boolean isAfterVariadic, boolean isAfterDefault) {
         if (output.defaultText() != null) {
-            throw invalid("only input parameters can have default values");
+            throw SqlErrors.invalidFunction("only input parameters can have default values");
         }
         if (routine.kind() == RoutineKind.PROCEDURE && isAfterVariadic) {
-            throw invalid("VARIADIC parameter must be the last parameter");
+            throw SqlErrors.invalidFunction("VARIADIC parameter must be the last parameter");
         }
         if (routine.kind() == RoutineKind.PROCEDURE && isAfterDefault) {
-            throw invalid("procedure OUT parameters cannot appear after one with a default value");
+            throw SqlErrors.invalidFunction(
+                    "procedure OUT parameters cannot appear after one with a default value");
         }
         checkDeducible(output.type(), routine.inputTypes());
     }
 
     private static void checkDeducible(int result, List<Integer> inputs) {
         if (!isDeducible(result, inputs)) {
-            throw invalid("cannot determine result data type");
+            throw SqlErrors.invalidFunction("cannot determine result data type");
         }
     }
 
@@ -93,9 +93,5 @@ final class RoutineSignatures {
         return Stream.of(RANGES, COMPATIBLE_RANGES, SIMPLE, COMPATIBLE)
                 .allMatch(family ->
                         !family.contains(result) || inputs.stream().anyMatch(family::contains));
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
     }
 }

@@ -22,6 +22,7 @@ import dev.mainstay.sql.ddl.index.OperatorClasses;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.deparse.SqlQuoting;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.index.OperatorClass;
@@ -123,9 +124,7 @@ final class AlterColumnType {
                         default -> null;
                     };
             if (user != null) {
-                throw new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
-                                "cannot alter type of a column used " + user)
+                throw SqlErrors.notSupported("cannot alter type of a column used " + user)
                         .withDetail(
                                 "%s depends on column \"%s\""
                                         .formatted(
@@ -143,8 +142,7 @@ final class AlterColumnType {
                                                     && r.object() == table.draft.oid
                                                     && r.column() == column.number());
             if (uses) {
-                throw new SqlException(
-                                SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                                 "cannot alter type of a column used by a generated column")
                         .withDetail(
                                 "Column \"%s\" is used by generated column \"%s\"."
@@ -176,15 +174,13 @@ final class AlterColumnType {
             var type = ddl.view().type(changed.type());
             var name = type == null ? "???" : TypeNames.format(type, changed.typmod());
             if (using != null) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 ("result of USING clause for column \"%s\" cannot be cast"
                                                 + " automatically to type %s")
                                         .formatted(column.name(), typeName(changed.type())))
                         .withHint("You might need to add an explicit cast.");
             }
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "column \"%s\" cannot be cast automatically to type %s"
                                     .formatted(column.name(), typeName(changed.type())))
                     .withHint(
@@ -208,8 +204,7 @@ final class AlterColumnType {
         var old = analyzer.readForDeparse(text, relation, kind, column.type(), column.typmod());
         var value = analyzer.reassigned(old, changed.type(), changed.typmod());
         if (value == null) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "%s for column \"%s\" cannot be cast automatically to type %s"
                             .formatted(
                                     column.isGenerated() ? "generation expression" : "default",

@@ -1,12 +1,11 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.IndexMethod;
 import java.util.List;
 
@@ -22,7 +21,7 @@ final class AlterIndex {
     void run(DdlStatement.Resolved found, List<AlterTableCmd> actions) {
         var index = found.index();
         if (index == null) {
-            throw DdlErrors.wrongKind(found.name(), "an index");
+            throw ObjectErrors.wrongKind(found.name(), "an index");
         }
         if (actions.getFirst() instanceof AlterTableCmd.AttachPartition attach
                 && attach.bound() == null) {
@@ -38,14 +37,11 @@ final class AlterIndex {
                                         .change(options, given, isReset);
                 case AlterTableCmd.SetStatistics _, AlterTableCmd.SetTableSpace _ -> {}
                 case AlterTableCmd.ChangeOwner _ ->
-                        throw new SqlException(
-                                        SqlState.WRONG_OBJECT_TYPE,
+                        throw SqlErrors.wrongObjectType(
                                         "cannot change owner of index \"" + index.name() + "\"")
                                 .withHint("Change the ownership of the index's table instead.");
                 default ->
-                        throw new SqlException(
-                                SqlState.WRONG_OBJECT_TYPE,
-                                "\"" + index.name() + "\" is not a table");
+                        throw SqlErrors.wrongObjectType("\"" + index.name() + "\" is not a table");
             }
         }
         var draft = new RelationDraft(found.relation());

@@ -6,8 +6,7 @@ import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationKinds;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 
@@ -120,8 +119,7 @@ public final class AlterTable {
                         case SEQUENCE -> "sequences";
                         default -> "composite types";
                     };
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                             "ALTER action %s cannot be performed on relation \"%s\""
                                     .formatted(actionName(action), relation.name()))
                     .withDetail("This operation is not supported for " + kinds + ".");

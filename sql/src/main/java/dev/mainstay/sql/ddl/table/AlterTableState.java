@@ -10,7 +10,6 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -23,8 +22,9 @@ import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.ddl.index.ExclusionDdl;
 import dev.mainstay.sql.ddl.index.KeyConstraintDdl;
 import dev.mainstay.sql.ddl.replication.ReplicaIdentityDdl;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
@@ -78,7 +78,7 @@ final class AlterTableState {
         var column = draft.column(name);
         if (column == null) {
             SystemColumnNames.checkNotSystem("alter", name);
-            throw DdlErrors.noColumn(name, draft.name);
+            throw ObjectErrors.noColumn(name, draft.name);
         }
         return column;
     }
@@ -176,7 +176,7 @@ final class AlterTableState {
         var column = draft.column(action.name());
         if (column == null) {
             SystemColumnNames.checkNotSystem("drop", action.name());
-            var error = DdlErrors.noColumn(action.name(), draft.name);
+            var error = ObjectErrors.noColumn(action.name(), draft.name);
             if (!action.missingOk()) {
                 throw error;
             }
@@ -210,8 +210,7 @@ final class AlterTableState {
     }
 
     private SqlException noConstraint(String name) {
-        return new SqlException(
-                SqlState.UNDEFINED_OBJECT,
+        return SqlErrors.undefinedObject(
                 "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, draft.name));
     }
 
@@ -270,8 +269,7 @@ final class AlterTableState {
             if (constraint.name().equals(name)) {
                 if (constraint.kind() != ConstraintKind.FOREIGN_KEY
                         && constraint.kind() != ConstraintKind.CHECK) {
-                    throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+                    throw SqlErrors.wrongObjectType(
                             ("constraint \"%s\" of relation \"%s\" is not a foreign key or check"
                                             + " constraint")
                                     .formatted(name, draft.name));
@@ -296,8 +294,7 @@ final class AlterTableState {
             var constraint = draft.constraints.get(i);
             if (constraint.name().equals(action.name())) {
                 if (constraint.kind() != ConstraintKind.FOREIGN_KEY) {
-                    throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+                    throw SqlErrors.wrongObjectType(
                             "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
                                     .formatted(action.name(), draft.name));
                 }
@@ -321,14 +318,14 @@ final class AlterTableState {
 
     private void dropNotNull(Column column) {
         if (column.identity() != IdentityKind.NONE) {
-            throw DdlErrors.syntax(
+            throw SqlErrors.syntax(
                     "column \"%s\" of relation \"%s\" is an identity column"
                             .formatted(column.name(), draft.name));
         }
         var primary = draft.primary();
         if (primary != null
                 && primary.parts().stream().anyMatch(part -> part.column() == column.number())) {
-            throw DdlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
+            throw SqlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
         }
         new ReplicaIdentityDdl(ddl, draft).checkMayBeNull(column);
         draft.change(column, changed -> changed.withIsNotNull(false));

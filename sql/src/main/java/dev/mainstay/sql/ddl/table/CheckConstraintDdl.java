@@ -7,8 +7,7 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +69,7 @@ final class CheckConstraintDdl {
         }
         for (var other : table.constraints) {
             if (other.name().equals(given)) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_OBJECT,
+                throw SqlErrors.duplicateObject(
                         other.kind() == ConstraintKind.CHECK
                                 ? "check constraint \"" + given + "\" already exists"
                                 : "constraint \"%s\" for relation \"%s\" already exists"

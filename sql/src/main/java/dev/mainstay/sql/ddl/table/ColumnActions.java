@@ -5,13 +5,12 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashMap;
@@ -88,7 +87,7 @@ final class ColumnActions {
         var written = action.def();
         if (column.identity() != IdentityKind.NONE) {
             var error =
-                    DdlErrors.syntax(
+                    SqlErrors.syntax(
                             "column \"%s\" of relation \"%s\" is an identity column"
                                     .formatted(column.name(), table.draft.name));
             throw written == null
@@ -97,7 +96,7 @@ final class ColumnActions {
         }
         if (column.isGenerated()) {
             var error =
-                    DdlErrors.syntax(
+                    SqlErrors.syntax(
                             "column \"%s\" of relation \"%s\" is a generated column"
                                     .formatted(column.name(), table.draft.name));
             throw written == null
@@ -121,7 +120,7 @@ final class ColumnActions {
                     "column \"%s\" of relation \"%s\" is not a stored generated column"
                             .formatted(column.name(), table.draft.name);
             if (!action.missingOk()) {
-                throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message);
+                throw SqlErrors.wrongState(message);
             }
             ddl.notice(message + ", skipping");
             return;
@@ -131,8 +130,7 @@ final class ColumnActions {
     }
 
     private SqlException state(Column column, String what) {
-        return new SqlException(
-                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        return SqlErrors.wrongState(
                 "column \"%s\" of relation \"%s\" %s"
                         .formatted(column.name(), table.draft.name, what));
     }

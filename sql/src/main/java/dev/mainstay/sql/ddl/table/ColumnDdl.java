@@ -11,13 +11,13 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ColumnBuilder;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.ColumnTypes;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.SystemColumnNames;
 import dev.mainstay.sql.deparse.SqlQuoting;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
@@ -83,8 +83,7 @@ public final class ColumnDdl {
         if (serial == null) {
             setType(table, column, written, definition.collClause());
         } else if (!written.arrayBounds().isEmpty()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED, "array of serial is not implemented")
+            throw SqlErrors.notSupported("array of serial is not implemented")
                     .at(written.location() + 1);
         }
         var compression = definition.compression();
@@ -126,7 +125,7 @@ public final class ColumnDdl {
     }
 
     private static SqlException conflict(String what, String column, RelationDraft table) {
-        return DdlErrors.syntax(
+        return SqlErrors.syntax(
                 what + " for column \"" + column + "\" of table \"" + table.name + "\"");
     }
 
@@ -261,7 +260,7 @@ public final class ColumnDdl {
     private void generate(RelationDraft table, Column column, Constraint constraint) {
         var written = constraint.rawExpr();
         if (written == null || constraint.generatedWhen() != IdentityKind.ALWAYS) {
-            throw DdlErrors.syntax("for a generated column, GENERATED ALWAYS must be specified")
+            throw SqlErrors.syntax("for a generated column, GENERATED ALWAYS must be specified")
                     .at(constraint.location() + 1);
         }
         // Mark the column first, so that a reference to itself is refused.
@@ -269,8 +268,7 @@ public final class ColumnDdl {
         var value = new StoredSqlWriter(ddl).value(written, column, table.build());
         for (int used : value.columns()) {
             if (table.columns.get(used - 1).isGenerated()) {
-                throw new SqlException(
-                                SqlState.INVALID_OBJECT_DEFINITION,
+                throw SqlErrors.invalidObject(
                                 "cannot use generated column \"%s\" in column generation expression"
                                         .formatted(table.columns.get(used - 1).name()))
                         .withDetail("A generated column cannot reference another generated column.")
@@ -278,8 +276,7 @@ public final class ColumnDdl {
             }
         }
         if (!value.isImmutable()) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
+            throw SqlErrors.invalidObject("generation expression is not immutable");
         }
         table.change(
                 table.columns.get(column.number() - 1),

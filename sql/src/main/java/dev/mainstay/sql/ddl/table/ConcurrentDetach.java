@@ -17,8 +17,8 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.PartitionText;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Phases;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
@@ -95,15 +95,14 @@ public final class ConcurrentDetach {
     }
 
     private static SqlException unfinished(String message) {
-        return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, message)
+        return SqlErrors.wrongState(message)
                 .withHint(
                         "Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending"
                                 + " detach operation.");
     }
 
     private static SqlException noDetach(Relation partition) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        return SqlErrors.wrongState(
                         "cannot complete detaching partition \"" + partition.name() + "\"")
                 .withDetail("There's no pending concurrent detach.");
     }
@@ -111,8 +110,7 @@ public final class ConcurrentDetach {
     private void mark(Relation parent, Relation partition) {
         for (var other : ddl.view().children(parent.oid())) {
             if (requireNonNull(other.inheritance().bound()).isDefault()) {
-                throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                throw SqlErrors.wrongState(
                         "cannot detach partitions concurrently when a default partition exists");
             }
             if (other.inheritance().isDetaching()) {

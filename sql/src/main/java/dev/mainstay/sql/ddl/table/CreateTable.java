@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.TableLikeClause;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.CreateStmt;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.NameAvailability;
@@ -14,6 +13,7 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.ddl.index.ExclusionDdl;
 import dev.mainstay.sql.ddl.index.KeyConstraintDdl;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Persistence;
@@ -145,7 +145,7 @@ public final class CreateTable {
         switch (constraint.contype()) {
             case PRIMARY, UNIQUE -> {
                 if (constraint.indexname() != null) {
-                    throw DdlErrors.syntax("USING INDEX is not supported in CREATE TABLE");
+                    throw SqlErrors.syntax("USING INDEX is not supported in CREATE TABLE");
                 }
                 keys.add(new KeyConstraintDdl.KeySpec(constraint, on));
             }

@@ -10,11 +10,12 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInCasts;
@@ -126,11 +127,11 @@ final class ForeignKeyDdl {
             return table.build();
         }
         if (table.session == 0 && parent.session() != 0) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     "constraints on permanent tables may reference only permanent tables");
         }
         if (table.session != 0 && parent.session() == 0) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     "constraints on temporary tables may reference only temporary tables");
         }
         ddl.lock(parent, TableLockMode.SHARE_ROW_EXCLUSIVE);
@@ -142,24 +143,18 @@ final class ForeignKeyDdl {
 
     private static SqlException notATable(DdlStatement.Resolved found) {
         return switch (found.kind()) {
-            case INDEX ->
-                    new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE, "\"" + found.name() + "\" is an index");
+            case INDEX -> SqlErrors.wrongObjectType("\"" + found.name() + "\" is an index");
             case COMPOSITE_TYPE ->
-                    new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
-                            "\"" + found.name() + "\" is a composite type");
+                    SqlErrors.wrongObjectType("\"" + found.name() + "\" is a composite type");
             default ->
-                    new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+                    SqlErrors.wrongObjectType(
                             "referenced relation \"" + found.name() + "\" is not a table");
         };
     }
 
     private static Column column(String name, @org.jspecify.annotations.Nullable Column column) {
         if (column == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
+            throw SqlErrors.undefinedColumn(
                     "column \"" + name + "\" referenced in foreign key constraint does not exist");
         }
         return column;
@@ -168,8 +163,7 @@ final class ForeignKeyDdl {
     private static Index primary(Relation parent) {
         var primary = parent.primary();
         if (primary == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "there is no primary key for referenced table \"" + parent.name() + "\"");
         }
         return immediate(parent, primary, "primary key");
@@ -177,8 +171,7 @@ final class ForeignKeyDdl {
 
     private static Index immediate(Relation parent, Index index, String kind) {
         if (index.isDeferrable()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                     "cannot use a deferrable %s for referenced table \"%s\""
                             .formatted(kind, parent.name()));
         }
@@ -208,8 +201,7 @@ final class ForeignKeyDdl {
 
     private static void checkActions(List<Column> children, ForeignKey key) {
         if (key.matchtype() == ForeignKeyMatch.PARTIAL) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "MATCH PARTIAL not yet implemented");
+            throw SqlErrors.notSupported("MATCH PARTIAL not yet implemented");
         }
         for (var child : children) {
             if (child.isGenerated()) {
@@ -231,7 +223,7 @@ final class ForeignKeyDdl {
     private static void checkAction(
             String when, ForeignKeyAction action, Set<ForeignKeyAction> wrong) {
         if (wrong.contains(action)) {
-            throw DdlErrors.syntax(
+            throw SqlErrors.syntax(
                     "invalid "
                             + when
                             + " action for foreign key constraint containing generated column");
@@ -325,8 +317,7 @@ final class ForeignKeyDdl {
     private void checkTypes(String name, Column child, Column parent) {
         if (!areComparable(child.type(), parent.type())) {
             var texts = new StoredSqlWriter(ddl);
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "foreign key constraint \"" + name + "\" cannot be implemented")
                     .withDetail(
                             "Key columns \"%s\" and \"%s\" are of incompatible types: %s and %s."
@@ -363,8 +354,7 @@ final class ForeignKeyDdl {
                 return child.number();
             }
         }
-        throw new SqlException(
-                SqlState.INVALID_COLUMN_REFERENCE,
+        throw SqlErrors.invalidColumnReference(
                 "column \"%s\" referenced in ON DELETE SET action must be part of foreign key"
                         .formatted(name));
     }
@@ -381,10 +371,7 @@ final class ForeignKeyDdl {
                     CheckConstraintDdl.names(table));
         }
         if (CheckConstraintDdl.names(table).contains(given)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
-                    "constraint \"%s\" for relation \"%s\" already exists"
-                            .formatted(given, table.name));
+            throw ObjectErrors.constraintExists(given, table.name);
         }
         return given;
     }

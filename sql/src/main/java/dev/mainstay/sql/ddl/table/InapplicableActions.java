@@ -1,8 +1,9 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 
 /// The actions of ALTER TABLE about features that do not exist here. An action that asks for the
 /// current state does nothing; the others are refused.
@@ -12,15 +13,12 @@ final class InapplicableActions {
         switch (action) {
             case AlterTableCmd.SetTableSpace(var name) -> {
                 if (!name.equals("pg_default")) {
-                    throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
-                            "tablespace \"" + name + "\" does not exist");
+                    throw ObjectErrors.noTablespace(name);
                 }
             }
             case AlterTableCmd.SetAccessMethod(var name) -> {
                 if (!name.equals("heap")) {
-                    throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
+                    throw SqlErrors.undefinedObject(
                             "access method \"" + name + "\" does not exist");
                 }
             }

@@ -8,10 +8,8 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.PartitionedTableRules;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,7 +32,7 @@ public final class InheritanceRules {
 
     private static void refuseIf(boolean isRefused, String message) {
         if (isRefused) {
-            throw DdlErrors.invalidTable(message);
+            throw SqlErrors.invalidTable(message);
         }
     }
 
@@ -87,8 +85,7 @@ public final class InheritanceRules {
             case AlterTableCmd.AlterConstraint alter
                     when table.constraint(alter.name()) != null
                             && isInherited(constraint(alter.name())) ->
-                    throw new SqlException(
-                                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    throw SqlErrors.wrongState(
                                     "cannot alter constraint \"%s\" on relation \"%s\""
                                             .formatted(alter.name(), table.name()))
                             .withHint("You may alter the constraint it derives from, instead.");
@@ -101,8 +98,7 @@ public final class InheritanceRules {
 
     private void checkDropExpression(String column) {
         if (leavesChildren) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "ALTER TABLE / DROP EXPRESSION must be applied to child tables too");
         }
         refuseIf(isInherited(column), "cannot drop generation expression from inherited column");
@@ -110,7 +106,7 @@ public final class InheritanceRules {
 
     private void checkAdd(TableElement.ColumnDef column) {
         if (table.inheritance().isPartition()) {
-            throw ParentLinks.wrong("cannot add column to a partition");
+            throw SqlErrors.wrongObjectType("cannot add column to a partition");
         }
         if (table.column(column.colname()) == null) {
             refuseIf(leavesChildren, "column must be added to child tables too");
@@ -136,8 +132,7 @@ public final class InheritanceRules {
             throw PartitionedTableRules.noExclusion();
         }
         if (constraint.indexname() != null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "ALTER TABLE / ADD CONSTRAINT USING INDEX is not supported on partitioned"
                             + " tables");
         }
@@ -147,15 +142,15 @@ public final class InheritanceRules {
                     " foreign key on partitioned table \"%s\" referencing relation \"%s\""
                             .formatted(table.name(), key.pktable().relname());
             throw leavesChildren
-                    ? ParentLinks.wrong("cannot use ONLY for" + tables)
-                    : ParentLinks.wrong("cannot add NOT VALID" + tables)
+                    ? SqlErrors.wrongObjectType("cannot use ONLY for" + tables)
+                    : SqlErrors.wrongObjectType("cannot add NOT VALID" + tables)
                             .withDetail("This feature is not yet supported on partitioned tables.");
         }
     }
 
     private void checkReachesPartitions(String what) {
         if (leavesChildren && table.isPartitioned()) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                             "cannot "
                                     + what
                                     + " from only the partitioned table when partitions exist")
@@ -170,7 +165,7 @@ public final class InheritanceRules {
                 table.isPartitioned() ? catalog.children(table.oid()) : List.<Relation>of()) {
             for (var name : columns) {
                 if (!requireNonNull(partition.column(name)).isNotNull()) {
-                    throw DdlErrors.invalidTable("constraint must be added to child tables too")
+                    throw SqlErrors.invalidTable("constraint must be added to child tables too")
                             .withDetail(
                                     "Column \"%s\" of relation \"%s\" is not already NOT NULL."
                                             .formatted(name, partition.name()))

@@ -10,6 +10,8 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -92,8 +94,7 @@ final class InheritedColumns {
     int numberFor(String name) {
         var known = child.column(name);
         if (known != null && !child.inheritedOnly.contains(known.number())) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_COLUMN, "column \"" + name + "\" specified more than once");
+            throw ObjectErrors.repeatedColumn(name);
         }
         return known == null ? child.columns.size() + 1 : known.number();
     }
@@ -130,8 +131,7 @@ final class InheritedColumns {
     /// @param subject how the error calls the column
     void checkSameType(String subject, Column known, Column other) {
         if (known.type() != other.type() || known.typmod() != other.typmod()) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "%s \"%s\" has a type conflict".formatted(subject, known.name()))
                     .withDetail(typeName(known) + " versus " + typeName(other));
         }
@@ -150,8 +150,7 @@ final class InheritedColumns {
     void checkMatches(Column own, Column column) {
         var start = "child table \"%s\" has different ".formatted(child.name);
         if (own.type() != column.type() || own.typmod() != column.typmod()) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH, start + "type for column \"" + own.name() + "\"");
+            throw SqlErrors.typeMismatch(start + "type for column \"" + own.name() + "\"");
         }
         if (own.collation() != column.collation()) {
             throw new SqlException(
@@ -219,15 +218,11 @@ final class InheritedColumns {
     }
 
     private SqlException exists(Constraint known) {
-        return new SqlException(
-                SqlState.DUPLICATE_OBJECT,
-                "constraint \"%s\" for relation \"%s\" already exists"
-                        .formatted(known.name(), child.name));
+        return ObjectErrors.constraintExists(known.name(), child.name);
     }
 
     private SqlException conflict(Constraint known, String kind) {
-        return new SqlException(
-                SqlState.INVALID_OBJECT_DEFINITION,
+        return SqlErrors.invalidObject(
                 "constraint \"%s\" conflicts with %s constraint on relation \"%s\""
                         .formatted(known.name(), kind, child.name));
     }

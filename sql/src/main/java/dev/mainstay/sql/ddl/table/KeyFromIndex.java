@@ -3,11 +3,10 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.index.KeyConstraintDdl;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 
 /// ADD CONSTRAINT … USING INDEX: turns a unique index into a key.
@@ -24,8 +23,7 @@ final class KeyFromIndex {
         var index = index(String.valueOf(constraint.indexname()));
         boolean isPrimary = constraint.contype() == ConstrType.PRIMARY;
         if (isPrimary && draft.primary() != null) {
-            throw DdlErrors.invalidTable(
-                    "multiple primary keys for table \"" + draft.name + "\" are not allowed");
+            throw ObjectErrors.twoPrimaryKeys(draft.name);
         }
         var given = constraint.conname();
         var name = given == null ? index.name() : given;
@@ -62,29 +60,25 @@ final class KeyFromIndex {
                 return index;
             }
         }
-        throw new SqlException(SqlState.UNDEFINED_OBJECT, "index \"" + name + "\" does not exist");
+        throw SqlErrors.undefinedObject("index \"" + name + "\" does not exist");
     }
 
     private void check(Index index) {
         for (var constraint : table.draft.constraints) {
             if (constraint.kind() != ConstraintKind.FOREIGN_KEY
                     && constraint.index() == index.oid()) {
-                throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                throw SqlErrors.wrongState(
                         "index \"" + index.name() + "\" is already associated with a constraint");
             }
         }
         if (!index.isValid()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "index \"" + index.name() + "\" is not valid");
+            throw SqlErrors.wrongState("index \"" + index.name() + "\" is not valid");
         }
         for (int i = 0; i < index.parts().size(); i++) {
             var part = index.parts().get(i);
             if (part.column() != 0
                     && part.collation() != table.draft.columns.get(part.column() - 1).collation()) {
-                throw new SqlException(
-                                SqlState.WRONG_OBJECT_TYPE,
+                throw SqlErrors.wrongObjectType(
                                 "index \"%s\" column number %d does not have default sorting behavior"
                                         .formatted(index.name(), i + 1))
                         .withDetail(
@@ -101,7 +95,7 @@ final class KeyFromIndex {
                                         ? "contains expressions"
                                         : null;
         if (why != null) {
-            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "\"" + index.name() + "\" " + why)
+            throw SqlErrors.wrongObjectType("\"" + index.name() + "\" " + why)
                     .withDetail(
                             "Cannot create a primary key or unique constraint using such an"
                                     + " index.");

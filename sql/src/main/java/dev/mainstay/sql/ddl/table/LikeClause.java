@@ -17,8 +17,7 @@ import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
@@ -29,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// `LIKE other [INCLUDING …]` in CREATE TABLE.
 final class LikeClause {
@@ -52,13 +50,12 @@ final class LikeClause {
         var found = ddl.get(clause.relation());
         this.source = found.relation();
         if (found.kind() == RelationKind.SEQUENCE) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                             "relation \"" + found.name() + "\" is invalid in LIKE clause")
                     .at(clause.relation().location() + 1);
         }
         ddl.permissions().checkRead(source);
-        if (Integer.compareUnsigned(source.oid(), CatalogKeys.FIRST_OID) >= 0) {
+        if (CatalogKeys.isUserDefined(source.oid())) {
             ddl.locks.lockShared(source);
         }
     }
@@ -173,8 +170,7 @@ final class LikeClause {
             return;
         }
         if (CheckConstraintDdl.names(table).contains(check.name())) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "check constraint \"" + check.name() + "\" already exists");
         }
         var text = String.valueOf(check.expression());
@@ -201,7 +197,7 @@ final class LikeClause {
                             .withKeyVersion(ddl.keyVersion())
                             .withCollator(part.collator().current()));
         }
-        var constraint = constraintOf(index);
+        var constraint = source.constraintOf(index);
         int oid = ddl.newOid();
         var names =
                 GeneratedNames.columns(IndexColumns.names(source, index).subList(0, parts.size()));
@@ -240,16 +236,6 @@ final class LikeClause {
                             .withIsDeferred(constraint.isDeferred());
             table.constraints.add(key);
         }
-    }
-
-    private @Nullable Constraint constraintOf(Index index) {
-        for (var constraint : source.constraints()) {
-            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
-                    && constraint.index() == index.oid()) {
-                return constraint;
-            }
-        }
-        return null;
     }
 
     void addComments(RelationDraft table) {

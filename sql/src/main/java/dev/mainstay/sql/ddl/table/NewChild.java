@@ -12,6 +12,8 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
@@ -44,9 +46,7 @@ final class NewChild {
     /// Locks the parents, and adds their columns.
     void addColumns() {
         if (statement.partspec() != null && !isPartition && !statement.inhRelations().isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    "cannot create partitioned table as inheritance child");
+            throw SqlErrors.invalidObject("cannot create partitioned table as inheritance child");
         }
         statement.inhRelations().forEach(this::addParent);
         var bound = statement.partbound();
@@ -62,8 +62,7 @@ final class NewChild {
         var found = ddl.get(name);
         var parent = found.relation();
         if (!found.kind().isTable()) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "inherited relation \"" + found.name() + "\" is not a table or foreign table");
         }
         ddl.permissions().checkOwner(found);
@@ -74,14 +73,12 @@ final class NewChild {
                         : TableLockMode.SHARE_UPDATE_EXCLUSIVE);
         if (isPartition) {
             if (!parent.isPartitioned()) {
-                throw new SqlException(
-                        SqlState.INVALID_OBJECT_DEFINITION,
-                        "\"" + parent.name() + "\" is not partitioned");
+                throw SqlErrors.invalidObject("\"" + parent.name() + "\" is not partitioned");
             }
             ddl.checkUnused(parent, "CREATE TABLE .. PARTITION OF");
             ParentLinks.checkSamePersistence("create", table.session, parent);
         } else if (parent.isPartitioned() || parent.inheritance().isPartition()) {
-            throw ParentLinks.wrong(
+            throw SqlErrors.wrongObjectType(
                     "cannot inherit from %s \"%s\""
                             .formatted(
                                     parent.isPartitioned() ? "partitioned table" : "partition",
@@ -102,8 +99,7 @@ final class NewChild {
         ddl.notice("merging multiple inherited definitions of column \"" + column.name() + "\"");
         inherited.checkSameType("inherited column", known, column);
         if (known.isGenerated() != column.isGenerated()) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "inherited column \"" + column.name() + "\" has a generation conflict");
         }
         table.change(known, draft -> draft.withIsNotNull(known.isNotNull() || column.isNotNull()));
@@ -116,18 +112,13 @@ final class NewChild {
         }
         var column = table.column(definition.colname());
         if (column == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
-                    "column \"" + definition.colname() + "\" does not exist");
+            throw ObjectErrors.noColumn(definition.colname());
         }
         if (!withOptions.add(column.name())) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_COLUMN,
-                    "column \"" + column.name() + "\" specified more than once");
+            throw ObjectErrors.repeatedColumn(column.name());
         }
         if (has(definition, ConstrType.IDENTITY) || has(definition, ConstrType.GENERATED)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     (has(definition, ConstrType.IDENTITY) ? "identity" : "generated")
                             + " columns are not supported on partitions");
         }
@@ -159,8 +150,7 @@ final class NewChild {
                 if (known == null) {
                     inherited.addCheck(parent, check, true);
                 } else if (!Objects.equals(known.expression(), check.expression())) {
-                    throw new SqlException(
-                            SqlState.DUPLICATE_OBJECT,
+                    throw SqlErrors.duplicateObject(
                             "check constraint name \"%s\" appears multiple times but with different expressions"
                                     .formatted(check.name()));
                 }

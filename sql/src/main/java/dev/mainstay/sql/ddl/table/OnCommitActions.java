@@ -4,13 +4,11 @@ import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.PreparableStmt.OnCommitAction;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
@@ -36,7 +34,7 @@ public final class OnCommitActions {
             return;
         }
         if (table.session == 0) {
-            throw DdlErrors.invalidTable("ON COMMIT can only be used on temporary tables");
+            throw SqlErrors.invalidTable("ON COMMIT can only be used on temporary tables");
         }
         if (action != OnCommitAction.PRESERVE_ROWS) {
             actions.put(table.oid, action == OnCommitAction.DROP);
@@ -68,8 +66,7 @@ public final class OnCommitActions {
         for (var table : tables) {
             for (var other : ddl.view().referencing(table.oid())) {
                 if (!oids.contains(other.oid())) {
-                    throw new SqlException(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                                     "unsupported ON COMMIT and foreign key combination")
                             .withDetail(
                                     ("Table \"%s\" references \"%s\", but they do not have the same"

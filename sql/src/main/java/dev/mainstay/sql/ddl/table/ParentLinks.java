@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -26,14 +27,10 @@ final class ParentLinks {
         columns = new InheritedColumns(ddl, child);
     }
 
-    static SqlException wrong(String message) {
-        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message);
-    }
-
     /// @param verb `create` or `attach`
     static void checkSamePersistence(String verb, long session, Relation parent) {
         if (session != parent.session()) {
-            throw wrong(
+            throw SqlErrors.wrongObjectType(
                     "cannot %s a %s relation as partition of %s relation \"%s\""
                             .formatted(
                                     verb,
@@ -45,7 +42,8 @@ final class ParentLinks {
 
     static void checkMayInherit(RelationDraft child, Relation parent) {
         if (parent.session() != 0 && parent.session() != child.session) {
-            throw wrong("cannot inherit from temporary relation \"" + parent.name() + "\"");
+            throw SqlErrors.wrongObjectType(
+                    "cannot inherit from temporary relation \"" + parent.name() + "\"");
         }
         if (child.parents.contains(parent.oid())) {
             throw new SqlException(
@@ -56,7 +54,7 @@ final class ParentLinks {
 
     void inherit(RangeVar name) {
         if (child.bound != null || child.partitionKey != null) {
-            throw wrong(
+            throw SqlErrors.wrongObjectType(
                     "cannot change inheritance of "
                             + (child.bound != null ? "a partition" : "partitioned table"));
         }
@@ -64,14 +62,14 @@ final class ParentLinks {
         var parent = found.relation();
         ddl.permissions().checkOwner(found);
         if (!found.kind().isTable()) {
-            throw wrong(
+            throw SqlErrors.wrongObjectType(
                     "ALTER action INHERIT cannot be performed on relation \""
                             + found.name()
                             + "\"");
         }
         ddl.lock(parent, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
         if (parent.isPartitioned() || parent.inheritance().isPartition()) {
-            throw wrong(
+            throw SqlErrors.wrongObjectType(
                     parent.isPartitioned()
                             ? "cannot inherit from partitioned table \"" + parent.name() + "\""
                             : "cannot inherit from a partition");
@@ -82,12 +80,11 @@ final class ParentLinks {
 
     void disinherit(RangeVar name) {
         if (child.bound != null) {
-            throw wrong("cannot change inheritance of a partition");
+            throw SqlErrors.wrongObjectType("cannot change inheritance of a partition");
         }
         var parent = ddl.get(name).relation();
         if (!child.parents.removeIf(oid -> oid == parent.oid())) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_TABLE,
+            throw SqlErrors.undefinedTable(
                     "relation \"%s\" is not a parent of relation \"%s\""
                             .formatted(parent.name(), child.name));
         }
@@ -113,8 +110,7 @@ final class ParentLinks {
         checkMayInherit(child, parent);
         for (var trigger : child.triggers) {
             if (trigger.isForEachRow() && trigger.hasTransitionTables()) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
+                throw SqlErrors.notSupported(
                         "trigger \"%s\" prevents table \"%s\" from becoming %s"
                                 .formatted(trigger.name(), child.name, role));
             }
@@ -129,7 +125,7 @@ final class ParentLinks {
     private void checkColumn(Column column) {
         var own = child.column(column.name());
         if (own == null) {
-            throw mismatch("child table is missing column \"" + column.name() + "\"");
+            throw SqlErrors.typeMismatch("child table is missing column \"" + column.name() + "\"");
         }
         columns.checkMatches(own, column);
         var problem =
@@ -143,7 +139,8 @@ final class ParentLinks {
                                                 ? null
                                                 : "has a conflicting generation expression";
         if (problem != null) {
-            throw mismatch("column \"%s\" in child table %s".formatted(own.name(), problem));
+            throw SqlErrors.typeMismatch(
+                    "column \"%s\" in child table %s".formatted(own.name(), problem));
         }
         if (child.bound != null) {
             child.inheritedOnly.add(own.number());
@@ -153,16 +150,16 @@ final class ParentLinks {
     private void checkConstraint(Constraint check) {
         var own = columns.constraint(check.name());
         if (own == null || own.kind() != ConstraintKind.CHECK) {
-            throw mismatch("child table is missing constraint \"" + check.name() + "\"");
+            throw SqlErrors.typeMismatch(
+                    "child table is missing constraint \"" + check.name() + "\"");
         }
         if (!Objects.equals(own.expression(), check.expression())) {
-            throw mismatch(
+            throw SqlErrors.typeMismatch(
                     "child table \"%s\" has different definition for check constraint \"%s\""
                             .formatted(child.name, check.name()));
         }
         if (own.isNoInherit() || (check.isValidated() && !own.isValidated())) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
+            throw SqlErrors.invalidObject(
                     "constraint \"%s\" conflicts with %s constraint on child table \"%s\""
                             .formatted(
                                     own.name(),
@@ -172,9 +169,5 @@ final class ParentLinks {
         if (child.bound != null) {
             child.inheritedOnly.add(own.oid());
         }
-    }
-
-    private static SqlException mismatch(String message) {
-        return new SqlException(SqlState.DATATYPE_MISMATCH, message);
     }
 }

@@ -13,12 +13,11 @@ import dev.mainstay.sql.catalog.PartitionBound.Kind;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.StoredSql;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.partition.KeyOrder;
 import dev.mainstay.sql.partition.PartitionMap;
 import dev.mainstay.sql.query.Expr;
@@ -44,13 +43,13 @@ final class PartitionBoundDdl {
     PartitionBound read(PartitionBoundSpec written) {
         if (written.isDefault()) {
             if (key.strategy() == PartitionKey.Strategy.HASH) {
-                throw DdlErrors.invalidTable(
+                throw SqlErrors.invalidTable(
                         "a hash-partitioned table may not have a default partition");
             }
             return PartitionBound.DEFAULT;
         }
         if (!written.strategy().name().equals(key.strategy().name())) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                             "invalid bound specification for a %s partition"
                                     .formatted(key.strategy().name().toLowerCase(Locale.ROOT)))
                     .at(written.location() + 1);
@@ -78,11 +77,11 @@ final class PartitionBoundDdl {
 
     private static PartitionBound hash(PartitionBoundSpec written) {
         if (written.modulus() <= 0) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     "modulus for hash partition must be an integer value greater than zero");
         }
         if (written.remainder() >= written.modulus()) {
-            throw DdlErrors.invalidTable("remainder for hash partition must be less than modulus");
+            throw SqlErrors.invalidTable("remainder for hash partition must be less than modulus");
         }
         return new PartitionBound(
                 written.modulus(), written.remainder(), List.of(), List.of(), List.of());
@@ -90,7 +89,7 @@ final class PartitionBoundDdl {
 
     private void checkLength(List<Expression> values, String clause) {
         if (values.size() != key.parts().size()) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     clause + " must specify exactly one value per partitioning column");
         }
     }
@@ -109,13 +108,11 @@ final class PartitionBoundDdl {
                         default -> datum(value, end.size());
                     };
             if (datum.kind() == Kind.NULL) {
-                throw new SqlException(
-                        SqlState.INVALID_OBJECT_DEFINITION, "cannot specify NULL in range bound");
+                throw SqlErrors.invalidObject("cannot specify NULL in range bound");
             }
             var before = end.isEmpty() ? Kind.VALUE : end.getLast().kind();
             if (before != Kind.VALUE && before != datum.kind()) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 "every bound following %s must also be %s"
                                         .formatted(before, before))
                         .at(ExpressionLocations.start(value) + 1);
@@ -142,13 +139,11 @@ final class PartitionBoundDdl {
         } catch (SqlException e) {
             throw switch (e.state()) {
                 case UNDEFINED_COLUMN, UNDEFINED_TABLE ->
-                        new SqlException(
-                                        SqlState.FEATURE_NOT_SUPPORTED,
+                        SqlErrors.notSupported(
                                         "cannot use column reference in partition bound expression")
                                 .at(ExpressionLocations.start(written) + 1);
                 case CANNOT_COERCE ->
-                        new SqlException(
-                                        SqlState.DATATYPE_MISMATCH,
+                        SqlErrors.typeMismatch(
                                         "specified value cannot be cast to type %s for column \"%s\""
                                                 .formatted(
                                                         new StoredSqlWriter(ddl)
@@ -172,7 +167,8 @@ final class PartitionBoundDdl {
         if (!bound.lower().isEmpty()
                 && order.compare(order.cut(bound.lower()), order.cut(bound.upper())) >= 0) {
             var texts = ddl.context.env().engine().storedSql();
-            throw invalid("empty range bound specified for partition \"" + name + "\"")
+            throw SqlErrors.invalidObject(
+                            "empty range bound specified for partition \"" + name + "\"")
                     .withDetail(
                             "Specified lower bound %s is greater than or equal to upper bound %s."
                                     .formatted(
@@ -184,7 +180,7 @@ final class PartitionBoundDdl {
         }
         var other = new PartitionMap(parent, others, ddl.view()).overlapping(bound);
         if (other != null) {
-            throw invalid(
+            throw SqlErrors.invalidObject(
                     (bound.isDefault()
                                     ? "partition \"%s\" conflicts with existing default partition"
                                             + " \"%s\""
@@ -196,7 +192,7 @@ final class PartitionBoundDdl {
     private static void checkModulus(int modulus, Relation other) {
         int known = requireNonNull(other.inheritance().bound()).modulus();
         if (Math.max(modulus, known) % Math.min(modulus, known) != 0) {
-            throw invalid(
+            throw SqlErrors.invalidObject(
                             "every hash partition modulus must be a factor of the next larger"
                                     + " modulus")
                     .withDetail(
@@ -207,9 +203,5 @@ final class PartitionBoundDdl {
                                             known,
                                             other.name()));
         }
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_OBJECT_DEFINITION, message);
     }
 }

@@ -18,6 +18,7 @@ import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.ddl.index.CreateIndex;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -39,9 +40,7 @@ public final class PartitionDdl {
 
     private static void checkPartitioned(Relation parent) {
         if (!parent.isPartitioned()) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    "table \"" + parent.name() + "\" is not partitioned");
+            throw SqlErrors.invalidObject("table \"" + parent.name() + "\" is not partitioned");
         }
     }
 
@@ -50,7 +49,7 @@ public final class PartitionDdl {
         var bounds = new PartitionBoundDdl(ddl, parent);
         var written = action.bound();
         if (written == null) {
-            throw ParentLinks.wrong("\"" + parent.name() + "\" is not an index");
+            throw SqlErrors.wrongObjectType("\"" + parent.name() + "\" is not an index");
         }
         var bound = bounds.read(written);
         // The default partition is locked first, as by the statements that route rows into it.
@@ -59,7 +58,7 @@ public final class PartitionDdl {
         var table = found.relation();
         ddl.permissions().checkOwner(found);
         if (!found.kind().isTable()) {
-            throw ParentLinks.wrong(
+            throw SqlErrors.wrongObjectType(
                     "ALTER action ATTACH PARTITION cannot be performed on relation \""
                             + found.name()
                             + "\"");
@@ -85,10 +84,10 @@ public final class PartitionDdl {
 
     private static void checkAttachable(Relation parent, Relation table, boolean hasChildren) {
         if (table.inheritance().isPartition()) {
-            throw ParentLinks.wrong("\"" + table.name() + "\" is already a partition");
+            throw SqlErrors.wrongObjectType("\"" + table.name() + "\" is already a partition");
         }
         if (!table.inheritance().parents().isEmpty() || (hasChildren && !table.isPartitioned())) {
-            throw ParentLinks.wrong(
+            throw SqlErrors.wrongObjectType(
                     "cannot attach inheritance %s as partition"
                             .formatted(
                                     table.inheritance().parents().isEmpty() ? "parent" : "child"));
@@ -96,8 +95,7 @@ public final class PartitionDdl {
         ParentLinks.checkSamePersistence("attach", table.session(), parent);
         for (var column : table.columns()) {
             if (!column.isDropped() && parent.column(column.name()) == null) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
+                throw SqlErrors.typeMismatch(
                                 "table \"%s\" contains column \"%s\" not found in parent \"%s\""
                                         .formatted(table.name(), column.name(), parent.name()))
                         .withDetail(
@@ -153,8 +151,7 @@ public final class PartitionDdl {
         checkPartitioned(parent);
         var table = ddl.get(name).relation();
         if (!table.inheritance().parents().contains(parent.oid())) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_TABLE,
+            throw SqlErrors.undefinedTable(
                     "relation \"%s\" is not a partition of relation \"%s\""
                             .formatted(table.name(), parent.name()));
         }
@@ -229,7 +226,7 @@ public final class PartitionDdl {
     /// ALTER INDEX … ATTACH PARTITION.
     void attachIndex(Relation parent, Index index, RangeVar name) {
         if (!parent.isPartitioned()) {
-            throw ParentLinks.wrong(
+            throw SqlErrors.wrongObjectType(
                     "ALTER action ATTACH PARTITION cannot be performed on relation \""
                             + index.name()
                             + "\"");
@@ -238,8 +235,7 @@ public final class PartitionDdl {
         var own = found.index();
         var table = found.relation();
         if (own == null) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION, "\"" + found.name() + "\" is not an index");
+            throw SqlErrors.invalidObject("\"" + found.name() + "\" is not an index");
         }
         ddl.permissions().checkOwner(found);
         ddl.lock(table, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
@@ -261,16 +257,15 @@ public final class PartitionDdl {
                                             : "Index \"%s\" is not an index on any partition of table \"%s\"."
                                                     .formatted(own.name(), parent.name());
             if (obstacle != null) {
-                throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, refusal)
-                        .withDetail(obstacle);
+                throw SqlErrors.wrongState(refusal).withDetail(obstacle);
             }
             if (!parts.matches(index, own)) {
-                throw new SqlException(SqlState.INVALID_OBJECT_DEFINITION, refusal)
+                throw SqlErrors.invalidObject(refusal)
                         .withDetail("The index definitions do not match.");
             }
             if (PartitionParts.keyOf(parent.constraints(), index) != null
                     && PartitionParts.keyOf(table.constraints(), own) == null) {
-                throw new SqlException(SqlState.INVALID_OBJECT_DEFINITION, refusal)
+                throw SqlErrors.invalidObject(refusal)
                         .withDetail(
                                 "The index \"%s\" belongs to a constraint in table \"%s\" but no constraint exists for index \"%s\"."
                                         .formatted(index.name(), parent.name(), own.name()));

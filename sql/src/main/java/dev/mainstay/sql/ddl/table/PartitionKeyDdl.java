@@ -15,12 +15,12 @@ import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.SystemColumnNames;
 import dev.mainstay.sql.ddl.index.CreateIndex;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.PartitionHash;
@@ -59,14 +59,14 @@ final class PartitionKeyDdl {
                     case "list" -> PartitionKey.Strategy.LIST;
                     case "range" -> PartitionKey.Strategy.RANGE;
                     default ->
-                            throw new SqlException(
-                                    SqlState.INVALID_PARAMETER_VALUE,
+                            throw SqlErrors.invalidParameter(
                                     "unrecognized partitioning strategy \""
                                             + written.strategy()
                                             + "\"");
                 };
         if (strategy == PartitionKey.Strategy.LIST && written.partParams().size() > 1) {
-            throw invalid("cannot use \"list\" partition strategy with more than one column");
+            throw SqlErrors.invalidObject(
+                    "cannot use \"list\" partition strategy with more than one column");
         }
         if (!table.options.isEmpty()) {
             throw noParameter(table.options.keySet().iterator().next());
@@ -78,21 +78,16 @@ final class PartitionKeyDdl {
     }
 
     static SqlException noParameter(String name) {
-        return new SqlException(
-                SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"" + name + "\"");
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_OBJECT_DEFINITION, message);
+        return SqlErrors.invalidParameter("unrecognized parameter \"" + name + "\"");
     }
 
     private Part part(PartitionElem element, PartitionKey.Strategy strategy) {
         var name = element.name();
         if (name != null && table.column(name) == null) {
             throw (SystemColumnNames.isSystem(name)
-                            ? invalid("cannot use system column \"" + name + "\" in partition key")
-                            : new SqlException(
-                                    SqlState.UNDEFINED_COLUMN,
+                            ? SqlErrors.invalidObject(
+                                    "cannot use system column \"" + name + "\" in partition key")
+                            : SqlErrors.undefinedColumn(
                                     "column \""
                                             + name
                                             + "\" named in partition key does not exist"))
@@ -105,7 +100,7 @@ final class PartitionKeyDdl {
         AlterTableState.withoutErrorPosition(() -> check(written));
         for (int column : new StoredSqlWriter(ddl).key(written, table.build()).columns()) {
             if (table.columns.get(column - 1).isGenerated()) {
-                throw invalid("cannot use generated column in partition key")
+                throw SqlErrors.invalidObject("cannot use generated column in partition key")
                         .withDetail(
                                 "Column \"%s\" is a generated column."
                                         .formatted(table.columns.get(column - 1).name()))
@@ -145,22 +140,24 @@ final class PartitionKeyDdl {
                                 written, table.build(), DdlExpressionKind.PARTITION_KEY, 0, -1);
         var type = requireNonNull(ddl.view().type(key.type()));
         if (type.kind() == TypeKind.PSEUDO) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     "partition key column has pseudo-type " + TypeNames.format(type));
         }
         if (ExprTree.contains(
                 key, part -> part instanceof Expr.Var column && column.attribute() < 0)) {
-            throw invalid("partition key expressions cannot contain system column references");
+            throw SqlErrors.invalidObject(
+                    "partition key expressions cannot contain system column references");
         }
         if (ExprTree.contains(
                 key, part -> part instanceof Expr.Var column && column.attribute() == 0)) {
             throw SqlException.unsupported("a whole row in a partition key");
         }
         if (!new Mutability(ddl.view()).isImmutable(key)) {
-            throw invalid("functions in partition key expression must be marked IMMUTABLE");
+            throw SqlErrors.invalidObject(
+                    "functions in partition key expression must be marked IMMUTABLE");
         }
         if (!ExprTree.contains(key, Expr.Var.class::isInstance)) {
-            throw invalid("cannot use constant expression as partition key");
+            throw SqlErrors.invalidObject("cannot use constant expression as partition key");
         }
     }
 

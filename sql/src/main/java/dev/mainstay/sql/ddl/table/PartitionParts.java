@@ -8,14 +8,12 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Trigger;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Comparator;
@@ -166,8 +164,7 @@ final class PartitionParts {
 
     private Index copy(Index index, @Nullable Constraint key) {
         if (index.isPrimary() && child.primary() != null) {
-            throw DdlErrors.invalidTable(
-                    "multiple primary keys for table \"" + child.name + "\" are not allowed");
+            throw ObjectErrors.twoPrimaryKeys(child.name);
         }
         int oid = ddl.newOid();
         var copy =
@@ -247,10 +244,7 @@ final class PartitionParts {
         int linked = InheritanceTree.childPart(child.build(), t.oid());
         child.triggers.removeIf(own -> own.oid() == linked);
         if (child.triggers.stream().anyMatch(own -> own.name().equals(t.name()))) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
-                    "trigger \"%s\" for relation \"%s\" already exists"
-                            .formatted(t.name(), child.name));
+            throw ObjectErrors.triggerExists(t.name(), child.name);
         }
         int oid = linked == 0 ? ddl.newOid() : linked;
         child.triggers.add(

@@ -11,14 +11,13 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.RowSecurity.Policy;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.QueryReferences;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.PolicyCommand;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -86,7 +85,7 @@ public final class PolicyDdl {
         var parent = QualifiedName.ofParent(names, ddl.view());
         var found = ddl.find(parent);
         if (found == null) {
-            throw DdlErrors.noRelation(parent.name());
+            throw ObjectErrors.noRelation(parent.name());
         }
         var table = lock(found);
         checkFree(table, name);
@@ -114,8 +113,7 @@ public final class PolicyDdl {
     public static Policy get(Relation table, String name) {
         var policy = table.rowSecurity().policy(name);
         if (policy == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "policy \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
         }
         return policy;
@@ -132,7 +130,7 @@ public final class PolicyDdl {
                             new RowSecurity(what.equals("ENABLE"), old.isForced(), old.policies());
                     case "FORCE", "NO FORCE" ->
                             new RowSecurity(old.isEnabled(), what.equals("FORCE"), old.policies());
-                    default -> throw DdlErrors.syntax("syntax error at or near \"ROW\"");
+                    default -> throw SqlErrors.syntax("syntax error at or near \"ROW\"");
                 };
     }
 
@@ -161,17 +159,16 @@ public final class PolicyDdl {
             @Nullable Expression check,
             String noCheck) {
         if (check != null && (command == PolicyCommand.SELECT || command == PolicyCommand.DELETE)) {
-            throw DdlErrors.syntax(noCheck);
+            throw SqlErrors.syntax(noCheck);
         }
         if (using != null && command == PolicyCommand.INSERT) {
-            throw DdlErrors.syntax("only WITH CHECK expression allowed for INSERT");
+            throw SqlErrors.syntax("only WITH CHECK expression allowed for INSERT");
         }
     }
 
     private static void checkFree(Relation table, String name) {
         if (table.rowSecurity().policy(name) != null) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "policy \"%s\" for table \"%s\" already exists".formatted(name, table.name()));
         }
     }
@@ -180,7 +177,7 @@ public final class PolicyDdl {
         ddl.permissions().checkOwner(found);
         ddl.checkChangeable(found.relation().oid(), found.name());
         if (found.kind() != RelationKind.TABLE && found.kind() != RelationKind.PARTITIONED_TABLE) {
-            throw DdlErrors.wrongKind(found.name(), "a table");
+            throw ObjectErrors.wrongKind(found.name(), "a table");
         }
         ddl.lock(found.relation(), TableLockMode.ACCESS_EXCLUSIVE);
         return found.relation();
@@ -194,8 +191,7 @@ public final class PolicyDdl {
                     ddl.queueNotice(
                             new Notice(
                                     Notice.Severity.WARNING,
-                                    new SqlException(
-                                                    SqlState.INVALID_PARAMETER_VALUE,
+                                    SqlErrors.invalidParameter(
                                                     "ignoring specified roles other than PUBLIC")
                                             .withHint(
                                                     "All roles are members of the PUBLIC role.")));

@@ -8,13 +8,11 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
@@ -131,9 +129,7 @@ final class RecursiveAlter {
         }
         for (var table : ordered) {
             if (table.session() != ddl.session(table.namespace())) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        "cannot alter temporary tables of other sessions");
+                throw SqlErrors.notSupported("cannot alter temporary tables of other sessions");
             }
             ddl.permissions().checkOwner(new DdlStatement.Resolved(table, null));
         }
@@ -197,7 +193,7 @@ final class RecursiveAlter {
                 if (child.parents.stream()
                         .anyMatch(parent ->
                                 !before.containsKey(parent) && keeps(parent, type.name()))) {
-                    throw DdlErrors.invalidTable(
+                    throw SqlErrors.invalidTable(
                             "cannot alter inherited column \"%s\" of relation \"%s\""
                                     .formatted(type.name(), child.name));
                 }

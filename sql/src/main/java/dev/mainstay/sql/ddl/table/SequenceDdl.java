@@ -8,13 +8,12 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Sequence;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.RelationDraft;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -82,7 +81,7 @@ public final class SequenceDdl {
         draft.owner = table.owner;
         draft.isUnlogged = table.isUnlogged;
         if (new NameAvailability(ddl).exists(namespace, name, false)) {
-            throw DdlErrors.relationExists(name);
+            throw ObjectErrors.relationExists(name);
         }
         return draft.build();
     }
@@ -105,7 +104,7 @@ public final class SequenceDdl {
 
     static Relation get(String name, DdlStatement.Resolved found) {
         if (found.kind() != RelationKind.SEQUENCE) {
-            throw DdlErrors.wrongKind(name, "a sequence");
+            throw ObjectErrors.wrongKind(name, "a sequence");
         }
         return found.relation();
     }
@@ -144,16 +143,14 @@ public final class SequenceDdl {
             throw new IllegalStateException("OWNED BY without a name");
         }
         if (known.isIdentity()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cannot change ownership of identity sequence")
+            throw SqlErrors.notSupported("cannot change ownership of identity sequence")
                     .withDetail(
                             "Sequence \"%s\" is linked to table \"%s\"."
                                     .formatted(sequence.name(), tableName(known)));
         }
         if (names.size() == 1) {
             if (!names.getFirst().equals("none")) {
-                throw DdlErrors.syntax("invalid OWNED BY option")
+                throw SqlErrors.syntax("invalid OWNED BY option")
                         .withHint("Specify OWNED BY table.column or OWNED BY NONE.");
             }
             return withOwner(sequence, known, 0, 0);
@@ -162,28 +159,20 @@ public final class SequenceDdl {
         var tableName = names.get(names.size() - 2);
         var found = ddl.find(schema, tableName);
         if (found == null) {
-            throw DdlErrors.noRelation((schema == null ? "" : schema + ".") + tableName);
+            throw ObjectErrors.noRelation((schema == null ? "" : schema + ".") + tableName);
         }
         var table = found.relation();
         if (!found.kind().isTable() && found.kind() != RelationKind.VIEW) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "sequence cannot be owned by relation \"" + table.name() + "\"");
         }
         if (table.owner() != sequence.owner()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "sequence must have same owner as table it is linked to");
+            throw SqlErrors.wrongState("sequence must have same owner as table it is linked to");
         }
         if (table.namespace() != sequence.namespace()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "sequence must be in same schema as table it is linked to");
+            throw SqlErrors.wrongState("sequence must be in same schema as table it is linked to");
         }
-        var column = table.column(names.getLast());
-        if (column == null) {
-            throw DdlErrors.noColumn(names.getLast(), table.name());
-        }
+        var column = table.requireColumn(names.getLast());
         return withOwner(sequence, known, table.oid(), column.number());
     }
 

@@ -4,11 +4,10 @@ import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Relation.Sequence;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +26,7 @@ final class SequenceOptions {
         this.isIdentity = isIdentity;
         for (var option : list) {
             if (options.put(option.defname(), option) != null) {
-                throw DdlErrors.syntax("conflicting or redundant options")
-                        .at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
         }
     }
@@ -43,7 +41,7 @@ final class SequenceOptions {
         int valueType = type != 0 ? type : type(known);
         long increment = number("increment", known == null ? 1 : known.increment());
         if (increment == 0) {
-            throw DdlErrors.invalidParameter("INCREMENT must not be zero");
+            throw SqlErrors.invalidParameter("INCREMENT must not be zero");
         }
         boolean isUp = increment > 0;
         long max = bound("maxvalue", knownMax(known, valueType), isUp ? max(valueType) : -1);
@@ -51,7 +49,7 @@ final class SequenceOptions {
         checkRange("MAXVALUE", max, valueType);
         checkRange("MINVALUE", min, valueType);
         if (min >= max) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "MINVALUE (%d) must be less than MAXVALUE (%d)".formatted(min, max));
         }
         long start = number("start", known == null ? (isUp ? min : max) : known.start());
@@ -60,7 +58,7 @@ final class SequenceOptions {
         checkWithin("RESTART", first, min, max);
         long cache = number("cache", known == null ? 1 : known.cache());
         if (cache <= 0) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "CACHE (%d) must be greater than zero".formatted(cache));
         }
         return new Sequence(
@@ -110,7 +108,7 @@ final class SequenceOptions {
 
     static void checkType(int type, boolean isIdentity) {
         if (type != Oids.INT2 && type != Oids.INT4 && type != Oids.INT8) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     isIdentity
                             ? "identity column type must be smallint, integer, or bigint"
                             : "sequence type must be smallint, integer, or bigint");
@@ -142,8 +140,7 @@ final class SequenceOptions {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException _) {
-            throw new SqlException(
-                            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+            throw SqlErrors.numberOutOfRange(
                             "value \"" + text + "\" is out of range for type bigint")
                     .at(option.location() + 1);
         }
@@ -165,7 +162,7 @@ final class SequenceOptions {
 
     private void checkRange(String what, long value, int type) {
         if (value > max(type) || value < min(type)) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "%s (%d) is out of range for sequence data type %s"
                             .formatted(what, value, new StoredSqlWriter(ddl).typeName(type)));
         }
@@ -173,11 +170,11 @@ final class SequenceOptions {
 
     private static void checkWithin(String what, long value, long min, long max) {
         if (value < min) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "%s value (%d) cannot be less than MINVALUE (%d)".formatted(what, value, min));
         }
         if (value > max) {
-            throw DdlErrors.invalidParameter(
+            throw SqlErrors.invalidParameter(
                     "%s value (%d) cannot be greater than MAXVALUE (%d)"
                             .formatted(what, value, max));
         }

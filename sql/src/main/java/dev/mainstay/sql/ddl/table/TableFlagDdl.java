@@ -2,8 +2,7 @@ package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
@@ -37,8 +36,7 @@ final class TableFlagDdl {
             }
         }
         if (!keys.isEmpty() && !ddl.permissions().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                     "permission denied: \"RI_ConstraintTrigger_%d\" is a system trigger"
                             .formatted(keys.first()));
         }

@@ -3,8 +3,7 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.ast.ObjectStmt.CreateTrigStmt;
 import dev.mainstay.sql.ast.ObjectStmt.Transition;
 import dev.mainstay.sql.ast.TriggerTiming;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TriggerEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -20,34 +19,37 @@ final class TransitionTables {
         }
         var old = name(statement, false);
         if (old != null && old.equals(name(statement, true))) {
-            throw wrong("OLD TABLE name and NEW TABLE name cannot be the same");
+            throw SqlErrors.invalidObject("OLD TABLE name and NEW TABLE name cannot be the same");
         }
     }
 
     private static void check(CreateTrigStmt statement, Transition transition) {
         if (!transition.isTable()) {
-            throw unsupported("ROW variable naming in the REFERENCING clause is not supported")
+            throw SqlErrors.notSupported(
+                            "ROW variable naming in the REFERENCING clause is not supported")
                     .withHint("Use OLD TABLE or NEW TABLE for naming transition tables.");
         }
         if (statement.timing() != TriggerTiming.AFTER) {
-            throw wrong("transition table name can only be specified for an AFTER trigger");
+            throw SqlErrors.invalidObject(
+                    "transition table name can only be specified for an AFTER trigger");
         }
         var events = statement.events();
         if (events.contains(TriggerEvent.TRUNCATE)) {
-            throw unsupported("TRUNCATE triggers with transition tables are not supported");
+            throw SqlErrors.notSupported(
+                    "TRUNCATE triggers with transition tables are not supported");
         }
         if (events.size() > 1) {
-            throw unsupported(
+            throw SqlErrors.notSupported(
                     "transition tables cannot be specified for triggers with more than one event");
         }
         if (!statement.columns().isEmpty()) {
-            throw unsupported(
+            throw SqlErrors.notSupported(
                     "transition tables cannot be specified for triggers with column lists");
         }
         var which = transition.isNew() ? "NEW" : "OLD";
         var other = transition.isNew() ? "INSERT" : "DELETE";
         if (events.contains(transition.isNew() ? TriggerEvent.DELETE : TriggerEvent.INSERT)) {
-            throw wrong(
+            throw SqlErrors.invalidObject(
                     "%s TABLE can only be specified for %s %s or UPDATE trigger"
                             .formatted(which, transition.isNew() ? "an" : "a", other));
         }
@@ -56,7 +58,7 @@ final class TransitionTables {
                         .filter(one -> one.isNew() == transition.isNew())
                         .count();
         if (count > 1) {
-            throw wrong(which + " TABLE cannot be specified multiple times");
+            throw SqlErrors.invalidObject(which + " TABLE cannot be specified multiple times");
         }
     }
 
@@ -67,13 +69,5 @@ final class TransitionTables {
             }
         }
         return null;
-    }
-
-    private static SqlException wrong(String message) {
-        return new SqlException(SqlState.INVALID_OBJECT_DEFINITION, message);
-    }
-
-    private static SqlException unsupported(String message) {
-        return new SqlException(SqlState.FEATURE_NOT_SUPPORTED, message);
     }
 }

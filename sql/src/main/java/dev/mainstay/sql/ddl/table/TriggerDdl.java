@@ -10,13 +10,13 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Trigger;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -53,12 +53,10 @@ public final class TriggerDdl {
         for (var name : statement.columns()) {
             var column = table.column(name);
             if (column == null) {
-                throw DdlErrors.noColumn(name, table.name());
+                throw ObjectErrors.noColumn(name, table.name());
             }
             if (columns.contains(column.number())) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_COLUMN,
-                        "column \"" + name + "\" specified more than once");
+                throw ObjectErrors.repeatedColumn(name);
             }
             columns.add(column.number());
         }
@@ -102,22 +100,18 @@ public final class TriggerDdl {
         if (found.kind() == RelationKind.VIEW) {
             checkOfView(statement, found.name());
         } else if (!found.kind().isTable()) {
-            throw DdlErrors.wrongKind(found.name(), "a table");
+            throw ObjectErrors.wrongKind(found.name(), "a table");
         } else if (statement.timing() == TriggerTiming.INSTEAD_OF) {
-            throw new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE, "\"" + found.name() + "\" is a table")
+            throw SqlErrors.wrongObjectType("\"" + found.name() + "\" is a table")
                     .withDetail("Tables cannot have INSTEAD OF triggers.");
         }
         if (statement.row() && statement.events().contains(TriggerEvent.TRUNCATE)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "TRUNCATE FOR EACH ROW triggers are not supported");
+            throw SqlErrors.notSupported("TRUNCATE FOR EACH ROW triggers are not supported");
         }
         checkRowTransitions(statement, found.relation());
         TransitionTables.check(statement);
         if (statement.isConstraint() && !statement.row()) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "constraint triggers must be FOR EACH ROW");
+            throw SqlErrors.syntax("constraint triggers must be FOR EACH ROW");
         }
     }
 
@@ -126,16 +120,13 @@ public final class TriggerDdl {
             return;
         }
         if (table.isPartitioned()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "\"" + table.name() + "\" is a partitioned table")
+            throw SqlErrors.notSupported("\"" + table.name() + "\" is a partitioned table")
                     .withDetail(
                             "ROW triggers with transition tables are not supported on partitioned"
                                     + " tables.");
         }
         if (!table.inheritance().parents().isEmpty()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "ROW triggers with transition tables are not supported on "
                             + (table.inheritance().isPartition()
                                     ? "partitions"
@@ -147,14 +138,14 @@ public final class TriggerDdl {
         boolean isInstead = statement.timing() == TriggerTiming.INSTEAD_OF;
         boolean isTruncate = statement.events().contains(TriggerEvent.TRUNCATE);
         if ((statement.row() && !isInstead) || isTruncate) {
-            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "\"" + view + "\" is a view")
+            throw SqlErrors.wrongObjectType("\"" + view + "\" is a view")
                     .withDetail(
                             isTruncate
                                     ? "Views cannot have TRUNCATE triggers."
                                     : "Views cannot have row-level BEFORE or AFTER triggers.");
         }
         if (!isInstead && !statement.transitions().isEmpty()) {
-            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "\"" + view + "\" is a view")
+            throw SqlErrors.wrongObjectType("\"" + view + "\" is a view")
                     .withDetail("Triggers on views cannot have transition tables.");
         }
         if (!isInstead) {
@@ -169,7 +160,7 @@ public final class TriggerDdl {
             problem = "INSTEAD OF triggers cannot have column lists";
         }
         if (problem != null) {
-            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, problem);
+            throw SqlErrors.notSupported(problem);
         }
     }
 
@@ -179,14 +170,10 @@ public final class TriggerDdl {
         for (var trigger : draft.triggers) {
             if (trigger.name().equals(statement.trigname())) {
                 if (!statement.replace()) {
-                    throw new SqlException(
-                            SqlState.DUPLICATE_OBJECT,
-                            "trigger \"%s\" for relation \"%s\" already exists"
-                                    .formatted(trigger.name(), draft.name));
+                    throw ObjectErrors.triggerExists(trigger.name(), draft.name);
                 }
                 if (draft.parentParts.containsKey(trigger.oid())) {
-                    throw new SqlException(
-                            SqlState.DUPLICATE_OBJECT,
+                    throw SqlErrors.duplicateObject(
                             "trigger \"%s\" for relation \"%s\" is an internal or a child trigger"
                                     .formatted(trigger.name(), draft.name));
                 }
@@ -205,8 +192,7 @@ public final class TriggerDdl {
                 if (routine.namespace() == namespace && routine.inputTypes().isEmpty()) {
                     AccessControl.checkExecute(ddl.view(), ddl.owner(), routine);
                     if (routine.returnType() != Oids.TRIGGER) {
-                        throw new SqlException(
-                                SqlState.INVALID_OBJECT_DEFINITION,
+                        throw SqlErrors.invalidObject(
                                 "function " + names.getLast() + " must return type trigger");
                     }
                     return routine.oid();
@@ -223,8 +209,7 @@ public final class TriggerDdl {
                 throw SqlException.unsupported("the trigger function " + builtIn.name());
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_FUNCTION,
+        throw SqlErrors.undefinedFunction(
                 "function " + String.join(".", names) + "() does not exist");
     }
 
@@ -257,8 +242,7 @@ public final class TriggerDdl {
             problem = "BEFORE trigger's WHEN condition cannot reference NEW system columns";
         }
         if (problem != null) {
-            throw new SqlException(SqlState.INVALID_OBJECT_DEFINITION, problem)
-                    .at(column.location());
+            throw SqlErrors.invalidObject(problem).at(column.location());
         }
         if (column.attribute() < 0 && column.attribute() != Expr.Var.TABLE_OID) {
             throw SqlException.unsupported("a system column other than tableoid in WHEN");
@@ -273,8 +257,7 @@ public final class TriggerDdl {
         for (var each : table.columns()) {
             boolean isMeant = column.attribute() == 0 || column.attribute() == each.number();
             if (each.isGenerated() && isMeant) {
-                throw new SqlException(
-                                SqlState.INVALID_OBJECT_DEFINITION,
+                throw SqlErrors.invalidObject(
                                 "BEFORE trigger's WHEN condition cannot reference NEW generated"
                                         + " columns")
                         .withDetail(
@@ -294,16 +277,14 @@ public final class TriggerDdl {
                 return trigger;
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT,
+        throw SqlErrors.undefinedObject(
                 "trigger \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
     }
 
     public void rename(Relation table, String old, String name) {
         var trigger = get(table, old);
         if (table.inheritance().parentPart(trigger.oid()) != 0) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "cannot rename trigger \"%s\" on table \"%s\""
                                     .formatted(old, table.name()))
                     .withHint(
@@ -313,10 +294,7 @@ public final class TriggerDdl {
                                                     .name()));
         }
         if (table.triggers().stream().anyMatch(other -> other.name().equals(name))) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
-                    "trigger \"%s\" for relation \"%s\" already exists"
-                            .formatted(name, table.name()));
+            throw ObjectErrors.triggerExists(name, table.name());
         }
         var draft = new RelationDraft(table);
         draft.triggers.replaceAll(
@@ -337,8 +315,7 @@ public final class TriggerDdl {
     static void setFiring(RelationDraft table, String what, @Nullable String name) {
         var words = what.toUpperCase(Locale.ROOT);
         if (words.endsWith("RULE")) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "rule \"%s\" for relation \"%s\" does not exist".formatted(name, table.name));
         }
         TriggerFiring enabled =

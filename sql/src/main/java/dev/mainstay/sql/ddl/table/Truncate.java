@@ -6,11 +6,10 @@ import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.TableRebuild;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
@@ -37,13 +36,11 @@ public final class Truncate {
         for (var name : statement.relations()) {
             var found = ddl.get(name);
             if (!found.kind().isTable()) {
-                throw DdlErrors.wrongKind(found.name(), "a table");
+                throw ObjectErrors.wrongKind(found.name(), "a table");
             }
             var table = found.relation();
             if (table.isPartitioned() && !name.inh()) {
-                throw new SqlException(
-                                SqlState.WRONG_OBJECT_TYPE,
-                                "cannot truncate only a partitioned table")
+                throw SqlErrors.wrongObjectType("cannot truncate only a partitioned table")
                         .withHint(
                                 "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the"
                                         + " partitions directly.");
@@ -138,8 +135,7 @@ public final class Truncate {
         for (var table : tables.values()) {
             for (var referencing : referencing(table)) {
                 if (!emptied.contains(referencing.oid())) {
-                    throw new SqlException(
-                                    SqlState.FEATURE_NOT_SUPPORTED,
+                    throw SqlErrors.notSupported(
                                     "cannot truncate a table referenced in a foreign key"
                                             + " constraint")
                             .withDetail(

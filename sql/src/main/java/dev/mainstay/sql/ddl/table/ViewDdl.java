@@ -15,7 +15,6 @@ import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.ColumnTypes;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.QueryReferences;
@@ -25,8 +24,8 @@ import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.deparse.Deparser;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Query;
@@ -59,8 +58,7 @@ public final class ViewDdl {
         // A variable has a collation, which the constant that replaces it lacks.
         query.collations = analyzer.collationsOf(query);
         if (parameters.substitute(query) && isStored) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "materialized views may not be defined using bound parameters");
         }
         return query;
@@ -68,8 +66,7 @@ public final class ViewDdl {
 
     public void create(ViewStmt statement) {
         if (statement.query().into() != null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "views must not contain SELECT INTO");
+            throw SqlErrors.notSupported("views must not contain SELECT INTO");
         }
         var query = analyze(statement.query(), false, true, BoundParameters.NONE);
         ddl.locks.lockSources(query);
@@ -97,8 +94,7 @@ public final class ViewDdl {
 
     private static void checkNoWritingCte(Query query, String refusal) {
         if (query.ctes.stream().anyMatch(cte -> cte.query().command != Query.Command.SELECT)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, refusal + " data-modifying statements in WITH");
+            throw SqlErrors.notSupported(refusal + " data-modifying statements in WITH");
         }
     }
 
@@ -122,8 +118,7 @@ public final class ViewDdl {
     private static void checkOption(@Nullable String value, Query query) {
         var obstacle = value == null ? null : Analyzer.whyNotUpdatable(query);
         if (obstacle != null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "WITH CHECK OPTION is supported only on automatically updatable views")
                     .withHint(obstacle + " are not automatically updatable.");
         }
@@ -146,9 +141,7 @@ public final class ViewDdl {
             int at = columns.size();
             var name = at < names.size() ? names.get(at) : target.name();
             if (columns.stream().anyMatch(column -> column.name().equals(name))) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_COLUMN,
-                        "column \"" + name + "\" specified more than once");
+                throw ObjectErrors.repeatedColumn(name);
             }
             var expression = target.expression();
             int type = expression.type() == Oids.UNKNOWN ? Oids.TEXT : expression.type();
@@ -168,7 +161,7 @@ public final class ViewDdl {
             columns.add(column);
         }
         if (names.size() > columns.size()) {
-            throw DdlErrors.syntax(
+            throw SqlErrors.syntax(
                     what.equals("view")
                             ? "CREATE VIEW specifies more column names than columns"
                             : "too many column names were specified");
@@ -178,13 +171,13 @@ public final class ViewDdl {
 
     private void replace(Relation known, Query query, List<Column> columns, ViewStmt statement) {
         if (known.kind() != RelationKind.VIEW) {
-            throw DdlErrors.wrongKind(known.name(), "a view");
+            throw ObjectErrors.wrongKind(known.name(), "a view");
         }
         ddl.permissions().checkOwner(new DdlStatement.Resolved(known, null));
         ddl.lock(known, TableLockMode.ACCESS_EXCLUSIVE);
         var draft = new RelationDraft(known);
         if (columns.size() < draft.columns.size()) {
-            throw DdlErrors.invalidTable("cannot drop columns from view");
+            throw SqlErrors.invalidTable("cannot drop columns from view");
         }
         for (int i = 0; i < columns.size(); i++) {
             var column = columns.get(i);
@@ -207,7 +200,7 @@ public final class ViewDdl {
 
     private void checkSame(Column old, Column now) {
         if (!old.name().equals(now.name())) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                             "cannot change name of view column \"%s\" to \"%s\""
                                     .formatted(old.name(), now.name()))
                     .withHint(
@@ -218,7 +211,7 @@ public final class ViewDdl {
                 && old.collation() != now.collation()
                 && (Collation.isNew(old.collation()) || Collation.isNew(now.collation()))) {
             var collations = CollationCatalog.of(ddl.view());
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     "cannot change collation of view column \"%s\" from \"%s\" to \"%s\""
                             .formatted(
                                     old.name(),
@@ -226,7 +219,7 @@ public final class ViewDdl {
                                     collations.get(now.collation()).name()));
         }
         if (old.type() != now.type() || old.typmod() != now.typmod()) {
-            throw DdlErrors.invalidTable(
+            throw SqlErrors.invalidTable(
                     "cannot change data type of view column \"%s\" from %s to %s"
                             .formatted(
                                     old.name(),
@@ -244,8 +237,7 @@ public final class ViewDdl {
     /// or -1 if the query was not run.
     public long create(CreateTableAsStmt statement, BoundParameters parameters) {
         if (!(statement.query() instanceof PreparableStmt.SelectStmt select)) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+            throw SqlErrors.wrongObjectType("prepared statement is not a SELECT");
         }
         var query =
                 analyze(
@@ -268,8 +260,7 @@ public final class ViewDdl {
         }
         boolean isView = statement.objtype() == ObjectType.MATVIEW;
         if (isView && usesTemporary(query)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "materialized views must not use temporary tables or views");
         }
         RelationKind kind = isView ? RelationKind.MATERIALIZED_VIEW : RelationKind.TABLE;
@@ -296,12 +287,12 @@ public final class ViewDdl {
     public void refresh(RefreshMatViewStmt statement) {
         var found = ddl.get(statement.relation());
         if (found.kind() != RelationKind.MATERIALIZED_VIEW) {
-            throw DdlErrors.wrongKind(found.name(), "a materialized view");
+            throw ObjectErrors.wrongKind(found.name(), "a materialized view");
         }
         ddl.permissions().checkOwner(found);
         var view = found.relation();
         if (statement.concurrent() && statement.skipData()) {
-            throw DdlErrors.syntax(
+            throw SqlErrors.syntax(
                     "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together");
         }
         ddl.lock(
@@ -327,8 +318,7 @@ public final class ViewDdl {
 
     private void refreshConcurrently(Relation view) {
         if (!view.isPopulated()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "CONCURRENTLY cannot be used when the materialized view is not populated");
         }
         boolean hasKey =
@@ -341,8 +331,7 @@ public final class ViewDdl {
                                                 .allMatch(part -> part.column() != 0));
         if (!hasKey) {
             var schema = Objects.requireNonNull(ddl.view().namespace(view.namespace()));
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "cannot refresh materialized view \"%s.%s\" concurrently"
                                     .formatted(schema.name(), view.name()))
                     .withHint(

@@ -8,12 +8,12 @@ import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.LibcLocales;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.ddl.ColumnTypes;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class CollationDdl {
         if (isTaken(namespace, name)) {
             var message = "collation " + describe(collation) + " already exists";
             if (!statement.ifNotExists()) {
-                throw new SqlException(SqlState.DUPLICATE_OBJECT, message);
+                throw SqlErrors.duplicateObject(message);
             }
             ddl.notice(SqlState.DUPLICATE_OBJECT, message + ", skipping");
             return;
@@ -76,28 +76,24 @@ public final class CollationDdl {
         var options = new HashMap<String, DefElem>();
         for (var option : written) {
             if (!OPTIONS.contains(option.defname())) {
-                throw DdlErrors.syntax(
+                throw SqlErrors.syntax(
                                 "collation attribute \"" + option.defname() + "\" not recognized")
                         .at(option.location() + 1);
             }
             if (options.put(option.defname(), option) != null) {
-                throw conflict().at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
         }
         if (options.containsKey("locale")
                 && (options.containsKey("lc_collate") || options.containsKey("lc_ctype"))) {
-            throw conflict()
+            throw StatementErrors.conflictingOptions()
                     .withDetail("LOCALE cannot be specified together with LC_COLLATE or LC_CTYPE.");
         }
         if (options.containsKey("from") && options.size() > 1) {
-            throw conflict()
+            throw StatementErrors.conflictingOptions()
                     .withDetail("FROM cannot be specified together with any other options.");
         }
         return options;
-    }
-
-    private static SqlException conflict() {
-        return DdlErrors.syntax("conflicting or redundant options");
     }
 
     private Collation copy(DefElem from) {
@@ -109,7 +105,7 @@ public final class CollationDdl {
                             case null, default -> List.of(text(from));
                         });
         if (source.oid() == Collation.DEFAULT) {
-            throw invalid("collation \"default\" cannot be copied");
+            throw SqlErrors.invalidObject("collation \"default\" cannot be copied");
         }
         return new Collation(
                         ddl.newOid(),
@@ -129,7 +125,7 @@ public final class CollationDdl {
         var provider = options.containsKey("provider") ? text(options.get("provider")) : "libc";
         boolean isIcu = provider.equalsIgnoreCase("icu");
         if (!isIcu && !provider.equalsIgnoreCase("libc")) {
-            throw invalid("unrecognized collation provider: " + provider);
+            throw SqlErrors.invalidObject("unrecognized collation provider: " + provider);
         }
         var locale = locale(options, isIcu ? "locale" : "lc_collate");
         var ctype = isIcu ? "" : locale(options, "lc_ctype");
@@ -156,13 +152,12 @@ public final class CollationDdl {
 
     private static void checkLibc(List<String> locales, boolean isDeterministic) {
         if (!isDeterministic) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "nondeterministic collations not supported with this provider");
         }
         for (var locale : locales) {
             if (!LibcLocales.exists(locale)) {
-                throw DdlErrors.invalidParameter(
+                throw SqlErrors.invalidParameter(
                                 "could not create locale \"%s\": No such file or directory"
                                         .formatted(locale))
                         .withDetail(
@@ -174,7 +169,7 @@ public final class CollationDdl {
     private static String locale(Map<String, DefElem> options, String name) {
         var option = options.getOrDefault(name, options.get("locale"));
         if (option == null) {
-            throw invalid("parameter \"" + name + "\" must be specified");
+            throw SqlErrors.invalidObject("parameter \"" + name + "\" must be specified");
         }
         return text(option);
     }
@@ -182,7 +177,7 @@ public final class CollationDdl {
     private static String text(DefElem option) {
         var text = option.text();
         if (text == null) {
-            throw DdlErrors.syntax(option.defname() + " requires a parameter");
+            throw StatementErrors.needsParameter(option.defname());
         }
         return text;
     }
@@ -192,12 +187,8 @@ public final class CollationDdl {
         return switch (text == null ? "true" : text.toLowerCase(Locale.ROOT)) {
             case "true", "on", "1" -> true;
             case "false", "off", "0" -> false;
-            default -> throw DdlErrors.syntax("deterministic requires a Boolean value");
+            default -> throw SqlErrors.syntax("deterministic requires a Boolean value");
         };
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_OBJECT_DEFINITION, message);
     }
 
     private Collation get(List<String> name) {
@@ -208,7 +199,7 @@ public final class CollationDdl {
     Collation owned(List<String> name) {
         var collation = get(name);
         if (!ddl.permissions().hasPrivilegesOf(collation.owner())) {
-            throw DdlPermissions.denied("must be owner of collation " + String.join(".", name));
+            throw SqlErrors.denied("must be owner of collation " + String.join(".", name));
         }
         return collation;
     }
@@ -240,8 +231,7 @@ public final class CollationDdl {
             var _ = owned(name);
         }
         if (!Collation.isUserDefined(collation.oid())) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                     "cannot drop collation %s because it is required by the database system"
                             .formatted(CollationCatalog.of(ddl.view()).name(collation.oid())));
         }
@@ -268,8 +258,7 @@ public final class CollationDdl {
                         ? CollationCatalog.of(ddl.view()).find(namespace, name)
                         : null;
         if (taken != null) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "collation %s already exists in schema \"%s\""
                             .formatted(
                                     describe(taken),

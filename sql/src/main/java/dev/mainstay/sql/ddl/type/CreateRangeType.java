@@ -18,8 +18,9 @@ import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.index.OperatorClasses;
 import dev.mainstay.sql.ddl.routine.CreateRoutine;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.kind.IndexMethod;
@@ -87,14 +88,15 @@ public final class CreateRangeType {
         var seen = new HashSet<String>();
         for (var option : written) {
             if (!known.contains(option.defname())) {
-                throw syntax("type attribute \"" + option.defname() + "\" not recognized");
+                throw SqlErrors.syntax(
+                        "type attribute \"" + option.defname() + "\" not recognized");
             }
             if (!seen.add(option.defname())) {
-                throw syntax("conflicting or redundant options");
+                throw StatementErrors.conflictingOptions();
             }
         }
         if (!seen.contains("subtype")) {
-            throw syntax("type attribute \"subtype\" is required");
+            throw SqlErrors.syntax("type attribute \"subtype\" is required");
         }
     }
 
@@ -102,8 +104,7 @@ public final class CreateRangeType {
         int subtype = subtype();
         int collation = collation(subtype);
         if (options.has("canonical")) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
+            throw SqlErrors.invalidObject(
                     "cannot specify a canonical function without a pre-created shell type");
         }
         var range = put(namespace, name, TypeKind.RANGE, subtype, collation, difference(subtype));
@@ -130,9 +131,7 @@ public final class CreateRangeType {
         int oid = TypeResolver.resolve(options.type("subtype"), ddl.view()).type();
         PgType type = Objects.requireNonNull(ddl.view().type(oid));
         if (type.kind() == TypeKind.PSEUDO) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "range subtype cannot be " + TypeNames.format(type));
+            throw SqlErrors.typeMismatch("range subtype cannot be " + TypeNames.format(type));
         }
         var named = options.name("subtype_opclass");
         int chosen =
@@ -157,8 +156,7 @@ public final class CreateRangeType {
         if (options.has("collation")) {
             int named = ColumnTypes.findCollation(ddl, options.name("collation"), 0);
             if (collation == 0) {
-                throw new SqlException(
-                        SqlState.WRONG_OBJECT_TYPE,
+                throw SqlErrors.wrongObjectType(
                         "range collation specified but subtype does not support collation");
             }
             collation = named;
@@ -181,12 +179,10 @@ public final class CreateRangeType {
         var type = new StoredSqlWriter(ddl).typeName(subtype);
         var what = "range subtype diff function %s(%s, %s)".formatted(function.name(), type, type);
         if (function.returnType() != Oids.FLOAT8) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION,
-                    what + " must return type double precision");
+            throw SqlErrors.invalidObject(what + " must return type double precision");
         }
         if (function.volatility() != Volatility.IMMUTABLE) {
-            throw new SqlException(SqlState.INVALID_OBJECT_DEFINITION, what + " must be immutable");
+            throw SqlErrors.invalidObject(what + " must be immutable");
         }
         ddl.permissions().checkExecute(function.oid());
         return List.of(new Reference(0, BuiltInObjects.CLASS_PROCEDURE, function.oid(), 0));
@@ -261,9 +257,5 @@ public final class CreateRangeType {
                                                 0, BuiltInObjects.CLASS_TYPE, type.oid(), 0)));
         new CreateRoutine(ddl).store(draft, false);
         return draft.oid();
-    }
-
-    private static SqlException syntax(String message) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message);
     }
 }

@@ -12,15 +12,15 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.UserType.Check;
 import dev.mainstay.sql.ddl.ColumnTypes;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.dependency.DomainTextRewrite;
 import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
@@ -48,8 +48,7 @@ public final class DomainDdl {
         var base = TypeResolver.resolve(written, ddl.view());
         var known = ddl.view().type(base.type());
         if (known != null && known.kind() == TypeKind.PSEUDO) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                     "\""
                             + new StoredSqlWriter(ddl).typeName(base.type())
                             + "\" is not a valid base type for a domain");
@@ -118,12 +117,12 @@ public final class DomainDdl {
             case NOTNULL -> declared.isNotNull = true;
             case NULL -> {
                 if (declared.isNotNull) {
-                    throw DdlErrors.syntax("conflicting NULL/NOT NULL constraints");
+                    throw SqlErrors.syntax("conflicting NULL/NOT NULL constraints");
                 }
             }
             case DEFAULT -> {
                 if (declared.defaultText != null) {
-                    throw DdlErrors.syntax("multiple default expressions");
+                    throw SqlErrors.syntax("multiple default expressions");
                 }
                 declared.defaultText = defaultOf(constraint, name, base.type(), base.typmod());
             }
@@ -134,14 +133,12 @@ public final class DomainDdl {
             case EXCLUSION -> throw impossible("exclusion");
             case FOREIGN -> throw impossible("foreign key");
             case IDENTITY, GENERATED ->
-                    throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "specifying GENERATED not supported for domains");
+                    throw SqlErrors.notSupported("specifying GENERATED not supported for domains");
         }
     }
 
     private static SqlException impossible(String kind) {
-        return DdlErrors.syntax(kind + " constraints not possible for domains");
+        return SqlErrors.syntax(kind + " constraints not possible for domains");
     }
 
     private @Nullable String defaultOf(Constraint constraint, String name, int type, int typmod) {
@@ -172,8 +169,7 @@ public final class DomainDdl {
         var names = others.stream().map(Check::name).toList();
         var given = constraint.conname();
         if (given != null && names.contains(given)) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "constraint \"%s\" for domain \"%s\" already exists".formatted(given, domain));
         }
         var name =
@@ -203,7 +199,9 @@ public final class DomainDdl {
         var name = String.join(".", statement.typeName());
         var domain = new TypeDdl(ddl).get(statement.typeName());
         if (domain == null || domain.kind() != TypeKind.DOMAIN) {
-            throw domain == null ? DdlErrors.noType(name) : DdlErrors.wrongKind(name, "a domain");
+            throw domain == null
+                    ? ObjectErrors.noType(name)
+                    : ObjectErrors.wrongKind(name, "a domain");
         }
         ddl.permissions().checkOwner(domain);
         ddl.locks.lockForChange(domain);
@@ -257,7 +255,7 @@ public final class DomainDdl {
                     "constraint \"%s\" of domain \"%s\" does not exist"
                             .formatted(name, domain.name());
             if (!statement.missingOk()) {
-                throw new SqlException(SqlState.UNDEFINED_OBJECT, message);
+                throw SqlErrors.undefinedObject(message);
             }
             ddl.notice(message + ", skipping");
             return;
@@ -278,8 +276,7 @@ public final class DomainDdl {
                 return;
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT,
+        throw SqlErrors.undefinedObject(
                 "constraint \"%s\" of domain \"%s\" does not exist".formatted(name, domain.name()));
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RowTypeUsers;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -86,8 +87,7 @@ final class DomainValidation {
             type = ddl.view().userType(type.base());
         }
         if (type == null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot alter type \"%s\" because column \"%s.%s\" uses it"
                             .formatted(domain.name(), table.name(), column.name()));
         }

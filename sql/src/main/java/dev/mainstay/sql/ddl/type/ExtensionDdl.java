@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -30,16 +31,14 @@ public final class ExtensionDdl {
         if (find(name) != null) {
             var message = "extension \"" + name + "\" already exists";
             if (!statement.ifNotExists()) {
-                throw new SqlException(SqlState.DUPLICATE_OBJECT, message);
+                throw SqlErrors.duplicateObject(message);
             }
             ddl.notice(SqlState.DUPLICATE_OBJECT, message + ", skipping");
             return;
         }
         var available = Extensions.named(name);
         if (available == null) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "extension \"" + name + "\" is not available")
+            throw SqlErrors.notSupported("extension \"" + name + "\" is not available")
                     .withHint("pg_available_extensions lists those that are.");
         }
         ddl.permissions().checkCreateExtension(name, available.isTrusted());
@@ -49,8 +48,7 @@ public final class ExtensionDdl {
                 schema = option.text();
             } else if (option.defname().equals("version")
                     && !available.version().equals(option.text())) {
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
+                throw SqlErrors.invalidParameter(
                         "extension \"%s\" has no installation script nor update path for version \"%s\""
                                 .formatted(name, option.text()));
             }
@@ -72,9 +70,7 @@ public final class ExtensionDdl {
             return;
         }
         if (Extensions.PREINSTALLED.contains(old)) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "extension \"" + name + "\" does not support SET SCHEMA");
+            throw SqlErrors.notSupported("extension \"" + name + "\" does not support SET SCHEMA");
         }
         checkNamesAreFree(old.oid(), namespace);
         var texts = StoredSqlRewrite.ofUsers(ddl, old.oid());
@@ -127,8 +123,7 @@ public final class ExtensionDdl {
 
     public static void checkDroppable(String name) {
         if (Extensions.PREINSTALLED.stream().anyMatch(extension -> extension.name().equals(name))) {
-            throw new SqlException(
-                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            throw SqlErrors.stillDependedOn(
                     "cannot drop extension "
                             + name
                             + " because it is required by the database system");
@@ -136,7 +131,6 @@ public final class ExtensionDdl {
     }
 
     public static SqlException missing(String name) {
-        return new SqlException(
-                SqlState.UNDEFINED_OBJECT, "extension \"" + name + "\" does not exist");
+        return SqlErrors.undefinedObject("extension \"" + name + "\" does not exist");
     }
 }

@@ -13,12 +13,12 @@ import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.TextSearchObject.Kind;
-import dev.mainstay.sql.ddl.DdlErrors;
-import dev.mainstay.sql.ddl.DdlPermissions;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.function.search.OptionList;
 import dev.mainstay.sql.function.search.SearchDictionary;
 import dev.mainstay.sql.kind.TokenType;
@@ -94,14 +94,14 @@ public final class TextSearchDdl {
                 case "parser" -> parser = get(Kind.PARSER, names(option));
                 case "copy" -> source = get(Kind.CONFIGURATION, names(option));
                 default ->
-                        throw DdlErrors.syntax(
+                        throw SqlErrors.syntax(
                                 "text search configuration parameter \""
                                         + option.defname()
                                         + "\" not recognized");
             }
         }
         if (source != null && parser != null) {
-            throw DdlErrors.syntax("cannot specify both PARSER and COPY options");
+            throw SqlErrors.syntax("cannot specify both PARSER and COPY options");
         }
         return source == null ? unnamed(Kind.CONFIGURATION, parser, Kind.PARSER) : source;
     }
@@ -123,8 +123,7 @@ public final class TextSearchDdl {
     private static TextSearchObject unnamed(
             Kind kind, @Nullable TextSearchObject parent, Kind parentKind) {
         if (parent == null) {
-            throw new SqlException(
-                    SqlState.INVALID_OBJECT_DEFINITION, parentKind.description() + " is required");
+            throw SqlErrors.invalidObject(parentKind.description() + " is required");
         }
         return new TextSearchObject(0, kind, 0, "", 0, parent.oid(), null, Map.of());
     }
@@ -181,7 +180,7 @@ public final class TextSearchDdl {
                         var missing =
                                 "mapping for token type \"" + type.alias() + "\" does not exist";
                         if (!statement.missingOk()) {
-                            throw new SqlException(SqlState.UNDEFINED_OBJECT, missing);
+                            throw SqlErrors.undefinedObject(missing);
                         }
                         ddl.notice(missing + ", skipping");
                     }
@@ -196,7 +195,7 @@ public final class TextSearchDdl {
                 .filter(type -> type.alias().equals(alias))
                 .findAny()
                 .orElseThrow(() ->
-                        DdlErrors.invalidParameter("token type \"" + alias + "\" does not exist"));
+                        SqlErrors.invalidParameter("token type \"" + alias + "\" does not exist"));
     }
 
     public void rename(ObjectType type, List<String> names, String name) {
@@ -215,8 +214,7 @@ public final class TextSearchDdl {
         ddl.permissions().checkCreate(namespace);
         if (isTaken(object.kind(), namespace, name)) {
             var schema = Objects.requireNonNull(ddl.view().namespace(namespace));
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT,
+            throw SqlErrors.duplicateObject(
                     "%s \"%s\" already exists in schema \"%s\""
                             .formatted(object.kind().description(), name, schema.name()));
         }
@@ -263,7 +261,7 @@ public final class TextSearchDdl {
 
     private void checkOwner(TextSearchObject object) {
         if (!ddl.permissions().hasPrivilegesOf(object.owner())) {
-            throw DdlPermissions.denied(
+            throw SqlErrors.denied(
                     "must be owner of " + object.kind().description() + " " + object.name());
         }
     }
@@ -302,7 +300,7 @@ public final class TextSearchDdl {
     private static DefElem.Value value(DefElem option) {
         var value = option.arg();
         if (value == null) {
-            throw DdlErrors.syntax(option.defname() + " requires a parameter");
+            throw StatementErrors.needsParameter(option.defname());
         }
         return value;
     }

@@ -5,7 +5,6 @@ import dev.mainstay.sql.ast.ObjectStmt.AlterEnumStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CompositeTypeStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateEnumStmt;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.ddl.DdlErrors;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.MissingValues;
@@ -15,6 +14,8 @@ import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.ddl.index.Reindex;
 import dev.mainstay.sql.ddl.table.ColumnDdl;
 import dev.mainstay.sql.ddl.table.CreateTable;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
@@ -43,7 +44,7 @@ public final class TypeDdl {
         var known = ddl.view().type(namespace, name);
         if ((known != null && !known.isArray())
                 || ddl.editor.isTaken(CatalogPrefix.TYPE, namespace, name)) {
-            throw DdlErrors.typeExists(name);
+            throw ObjectErrors.typeExists(name);
         }
     }
 
@@ -112,10 +113,10 @@ public final class TypeDdl {
         var name = String.join(".", statement.typeName());
         var type = get(statement.typeName());
         if (type == null) {
-            throw DdlErrors.noType(name);
+            throw ObjectErrors.noType(name);
         }
         if (type.kind() != TypeKind.ENUM) {
-            throw DdlErrors.wrongKind(name, "an enum");
+            throw ObjectErrors.wrongKind(name, "an enum");
         }
         ddl.permissions().checkOwner(type);
         ddl.locks.lockForChange(type);
@@ -144,11 +145,10 @@ public final class TypeDdl {
         var labels = new ArrayList<>(type.labels());
         int at = indexOf(labels, old);
         if (at < 0) {
-            throw DdlErrors.invalidParameter("\"" + old + "\" is not an existing enum label");
+            throw SqlErrors.invalidParameter("\"" + old + "\" is not an existing enum label");
         }
         if (indexOf(labels, name) >= 0) {
-            throw new SqlException(
-                    SqlState.DUPLICATE_OBJECT, "enum label \"" + name + "\" already exists");
+            throw SqlErrors.duplicateObject("enum label \"" + name + "\" already exists");
         }
         var value = labels.get(at);
         if (!ddl.allows(Feature.FORMER_LABELS)) {
@@ -187,8 +187,7 @@ public final class TypeDdl {
         var name = statement.newVal();
         if (indexOf(labels, name) >= 0) {
             if (!statement.skipIfNewValExists()) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_OBJECT, "enum label \"" + name + "\" already exists");
+                throw SqlErrors.duplicateObject("enum label \"" + name + "\" already exists");
             }
             ddl.notice(
                     SqlState.DUPLICATE_OBJECT,
@@ -200,7 +199,7 @@ public final class TypeDdl {
         if (neighbor != null) {
             at = indexOf(labels, neighbor);
             if (at < 0) {
-                throw DdlErrors.invalidParameter(
+                throw SqlErrors.invalidParameter(
                         "\"" + neighbor + "\" is not an existing enum label");
             }
             at += statement.newValIsAfter() ? 1 : 0;

@@ -1,7 +1,8 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
@@ -77,13 +78,7 @@ final class ArrayAndRowEvaluators {
         }
         int dimensions = first.dimensions() + 1;
         if (dimensions > MAX_DIMENSIONS) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "number of array dimensions ("
-                            + dimensions
-                            + ") exceeds the maximum allowed ("
-                            + MAX_DIMENSIONS
-                            + ")");
+            throw ValueErrors.tooManyDimensions(dimensions, MAX_DIMENSIONS);
         }
         return new PgArray(
                 elementType,
@@ -100,8 +95,7 @@ final class ArrayAndRowEvaluators {
     }
 
     private static SqlException mismatch() {
-        return new SqlException(
-                SqlState.ARRAY_ELEMENT_ERROR,
+        return SqlErrors.arraySubscript(
                 "multidimensional arrays must have array expressions with matching dimensions");
     }
 
@@ -189,8 +183,7 @@ final class ArrayAndRowEvaluators {
     private static List<PgType> fieldTypes(PgType composite, ExpressionCompiler compiler) {
         var relation = compiler.execution.catalog().relation(composite.relation());
         if (relation == null) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "type " + composite.name() + " is not composite");
+            throw SqlErrors.wrongObjectType("type " + composite.name() + " is not composite");
         }
         var types = new ArrayList<PgType>();
         for (var column : relation.columns()) {

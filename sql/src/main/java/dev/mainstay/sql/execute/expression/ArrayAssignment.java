@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.PgArray;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +25,12 @@ final class ArrayAssignment {
                     new @Nullable Object[] {value});
         }
         if (array.dimensions() != subscripts.length) {
-            throw wrongNumber();
+            throw ValueErrors.wrongSubscriptCount();
         }
         var wide = subscripts.length == 1 ? widen(array, subscripts[0], subscripts[0]) : array;
         int offset = ArrayAccess.offset(wide, subscripts);
         if (offset < 0) {
-            throw error("array subscript out of range");
+            throw SqlErrors.arraySubscript("array subscript out of range");
         }
         @Nullable Object[] elements = wide.elements().clone();
         elements[offset] = value;
@@ -44,7 +44,7 @@ final class ArrayAssignment {
         }
         int dimensions = array.dimensions();
         if (dimensions < upper.length) {
-            throw wrongNumber();
+            throw ValueErrors.wrongSubscriptCount();
         }
         var from = array.lowerBounds().clone();
         var to = new int[dimensions];
@@ -54,7 +54,7 @@ final class ArrayAssignment {
                 from[i] = ArrayAccess.bound(lower, i, from[i]);
                 to[i] = ArrayAccess.bound(upper, i, to[i]);
                 if (from[i] > to[i]) {
-                    throw error("upper bound cannot be less than lower bound");
+                    throw SqlErrors.arraySubscript("upper bound cannot be less than lower bound");
                 }
             }
         }
@@ -70,12 +70,12 @@ final class ArrayAssignment {
             starts[i] = from[i] - array.lowerBounds()[i];
             lengths[i] = to[i] - from[i] + 1;
             if (starts[i] < 0 || starts[i] + lengths[i] > array.lengths()[i]) {
-                throw error("array subscript out of range");
+                throw SqlErrors.arraySubscript("array subscript out of range");
             }
             count *= lengths[i];
         }
         if (count > source.elements().length) {
-            throw error("source array too small");
+            throw SqlErrors.arraySubscript("source array too small");
         }
         @Nullable Object[] elements = array.elements().clone();
         for (int i = 0; i < count; i++) {
@@ -95,20 +95,20 @@ final class ArrayAssignment {
             var from = lower[i];
             var to = upper[i];
             if (from == null || to == null) {
-                throw error("array slice subscript must provide both boundaries")
+                throw SqlErrors.arraySubscript("array slice subscript must provide both boundaries")
                         .withDetail(
                                 "When assigning to a slice of an empty array value, slice"
                                         + " boundaries must be fully specified.");
             }
             if (from > to) {
-                throw error("upper bound cannot be less than lower bound");
+                throw SqlErrors.arraySubscript("upper bound cannot be less than lower bound");
             }
             lengths[i] = check((long) to - from + 1);
             lowerBounds[i] = from;
             count *= lengths[i];
         }
         if (count > source.elements().length) {
-            throw error("source array too small");
+            throw SqlErrors.arraySubscript("source array too small");
         }
         return new PgArray(
                 array.elementType(),
@@ -135,18 +135,9 @@ final class ArrayAssignment {
 
     private static int check(long length) {
         if (length > MAX_LENGTH) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                     "array size exceeds the maximum allowed (" + MAX_LENGTH + ")");
         }
         return (int) length;
-    }
-
-    private static SqlException wrongNumber() {
-        return error("wrong number of array subscripts");
-    }
-
-    private static SqlException error(String message) {
-        return new SqlException(SqlState.ARRAY_ELEMENT_ERROR, message);
     }
 }

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.CollatedFunctions;
@@ -33,8 +33,7 @@ final class CallEvaluators {
     static Evaluator function(Expr.FunctionCall call, ExpressionCompiler compiler) {
         var procedure = ProcedureCatalog.get(compiler.execution.catalog(), call.function());
         if (call.returnsSet()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "set-valued function called in context that cannot accept a set")
                     .at(call.location());
         }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,7 @@ final class IntegerArithmetic {
             long sum = p + q;
             // The sum overflowed if its sign differs from that of both operands.
             if (((p ^ sum) & (q ^ sum)) < 0) {
-                throw outOfRange("bigint");
+                throw ValueErrors.outOfRange("bigint");
             }
             return sum;
         }
@@ -70,7 +69,7 @@ final class IntegerArithmetic {
             long q = y.longValue();
             long difference = p - q;
             if (((p ^ q) & (p ^ difference)) < 0) {
-                throw outOfRange("bigint");
+                throw ValueErrors.outOfRange("bigint");
             }
             return difference;
         }
@@ -86,19 +85,15 @@ final class IntegerArithmetic {
             try {
                 return Math.multiplyExact(x.longValue(), y.longValue());
             } catch (ArithmeticException _) {
-                throw outOfRange("bigint");
+                throw ValueErrors.outOfRange("bigint");
             }
         }
     }
 
     private static Integer fit(long value) {
         if (value != (int) value) {
-            throw outOfRange("integer");
+            throw ValueErrors.outOfRange("integer");
         }
         return (int) value;
-    }
-
-    private static SqlException outOfRange(String type) {
-        return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
     }
 }

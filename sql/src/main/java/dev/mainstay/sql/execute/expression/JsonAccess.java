@@ -1,7 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Json;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +62,7 @@ final class JsonAccess {
             case Json.Members members -> withMember(members, path, level, value);
             case Json.Array array -> withElement(array, path, level, value);
             default ->
-                    throw new SqlException(
-                                    SqlState.INVALID_PARAMETER_VALUE, "cannot replace existing key")
+                    throw SqlErrors.invalidParameter("cannot replace existing key")
                             .withDetail(
                                     "The path assumes key is a composite object, but it is a"
                                             + " scalar value.");
@@ -92,8 +90,7 @@ final class JsonAccess {
     private static Json withElement(Json.Array array, String[] path, int level, Json value) {
         var number = number(path[level]);
         if (number == null) {
-            throw new SqlException(
-                    SqlState.INVALID_TEXT_REPRESENTATION,
+            throw SqlErrors.invalidText(
                     "path element at position "
                             + (level + 1)
                             + " is not an integer: \""
@@ -103,8 +100,7 @@ final class JsonAccess {
         int size = array.size();
         int position = number < 0 ? number + size : number;
         if (position < 0) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "path element at position " + (level + 1) + " is out of range: " + number);
         }
         if (position < size) {
@@ -129,8 +125,7 @@ final class JsonAccess {
 
     private static Json filled(Json.Array array, int position, Json value) {
         if (position > ArrayAssignment.MAX_LENGTH) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+            throw SqlErrors.limitExceeded(
                     "total size of jsonb array elements exceeds the maximum of 268435455 bytes");
         }
         var elements = Arrays.copyOf(array.elements(), position + 1);

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Json;
@@ -35,9 +34,7 @@ final class JsonSubscriptEvaluators {
         return (left, right) -> {
             var steps = steps(path, left, right);
             if (steps == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED,
-                        "jsonb subscript in assignment must not be null");
+                throw SqlErrors.nullNotAllowed("jsonb subscript in assignment must not be null");
             }
             var json = (Json) container.value(left, right);
             if (json == null) {

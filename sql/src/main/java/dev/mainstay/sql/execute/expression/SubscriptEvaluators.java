@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Hstore;
@@ -50,9 +50,7 @@ final class SubscriptEvaluators {
         return (left, right) -> {
             var old = container.value(left, right) instanceof Hstore pairs ? pairs : Hstore.EMPTY;
             if (!(key.value(left, right) instanceof String name)) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED,
-                        "hstore subscript in assignment must not be null");
+                throw SqlErrors.nullNotAllowed("hstore subscript in assignment must not be null");
             }
             return old.concat(
                     new Hstore.Builder().add(name, (String) value.value(left, right)).build());
@@ -183,7 +181,6 @@ final class SubscriptEvaluators {
     }
 
     static SqlException nullSubscript() {
-        return new SqlException(
-                SqlState.NULL_VALUE_NOT_ALLOWED, "array subscript in assignment must not be null");
+        return SqlErrors.nullNotAllowed("array subscript in assignment must not be null");
     }
 }

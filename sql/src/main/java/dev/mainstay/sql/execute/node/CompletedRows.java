@@ -63,7 +63,7 @@ final class CompletedRows implements Rows {
         }
         // PostgreSQL finishes the last CTE first. A CTE that another reads runs with its reader.
         for (int plan : writingCtes.reversed()) {
-            CteRows.kept(plan, execution).finish();
+            MaterializeRows.ofCte(plan, execution).finish();
         }
         execution.runDeferredActions();
         root.close();

@@ -56,7 +56,7 @@ public final class Executor {
             case Plan.SystemScan scan -> new SystemRows(scan, execution);
             case Plan.FunctionScan scan -> new FunctionRows(scan, execution);
             case Plan.ValuesScan scan -> new ValuesRows(scan, execution);
-            case Plan.CteScan scan -> new CteRows(scan, execution);
+            case Plan.CteScan scan -> new MaterializeRows(scan, execution);
             case Plan.WorkTableScan scan -> new WorkTableRows(scan, execution);
             case Plan.Result result -> new ResultRows(result, execution);
             case Plan.Project project -> new ProjectRows(project, execution);

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -134,8 +134,7 @@ final class FunctionRows implements Rows {
     }
 
     private static SqlException mismatch(String detail) {
-        return new SqlException(
-                        SqlState.DATATYPE_MISMATCH,
+        return SqlErrors.typeMismatch(
                         "function return row and query-specified return row do not match")
                 .withDetail(detail);
     }

@@ -4,8 +4,8 @@ import dev.mainstay.sql.catalog.AggregateDefinition.Implementation;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -111,8 +111,7 @@ final class UserAggregate implements Aggregate {
         if (definition != null
                 && definition.plain().finalModify() != 'r'
                 && (definition.moving() == null || definition.moving().finalModify() != 'r')) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "aggregate function "
                             + Objects.requireNonNull(routine).name()
                             + " does not support use as a window function");
@@ -138,8 +137,7 @@ final class UserAggregate implements Aggregate {
             if (value != null || !isStrict()) {
                 value = transition.call(withValue(arguments));
                 if (value == null && isMoving) {
-                    throw new SqlException(
-                            SqlState.NULL_VALUE_NOT_ALLOWED,
+                    throw SqlErrors.nullNotAllowed(
                             "moving-aggregate transition function must not return null");
                 }
             } else if (rows == 0) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -123,8 +124,7 @@ final class WindowFrame {
         }
         var value = expression.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "frame " + which + " offset must not be null");
+            throw SqlErrors.nullNotAllowed("frame " + which + " offset must not be null");
         }
         if (window.mode() != FrameMode.RANGE
                 && value instanceof Number count

@@ -7,8 +7,8 @@
 ///   [UniqueRows].
 /// - Joins: [NestedLoopRows], [OuterLoopRows], [HashJoinRows], [HashJoinBatches], [MergeJoinRows],
 ///   [RowSource].
-/// - Sorting and caching: [SortRows], [IncrementalSortRows], [MaterializeRows], [CteRows],
-///   [SharedRows], [MemoizeRows].
+/// - Sorting and caching: [SortRows], [IncrementalSortRows], [MaterializeRows], [SharedRows],
+///   [MemoizeRows].
 /// - Set operations: [AppendRows], [MergeAppendRows], [SetOpRows], [RecursiveRows], [WorkTable],
 ///   [WorkTableRows].
 /// - Grouping: [AggregateRows], [HashAggregateRows], [HashGroups], [GroupShape], [AggregateStep],

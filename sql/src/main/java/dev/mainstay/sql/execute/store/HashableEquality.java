@@ -32,7 +32,7 @@ public interface HashableEquality {
         if (left == right) {
             return ofType(left);
         }
-        if (isInteger(left) && isInteger(right)) {
+        if (Oids.isInteger(left) && Oids.isInteger(right)) {
             return INTEGER;
         }
         if (isFloat(left) && isFloat(right)) {
@@ -74,10 +74,6 @@ public interface HashableEquality {
             case Oids.TID -> new TidEquality();
             default -> new OfType(Types.get(type));
         };
-    }
-
-    private static boolean isInteger(int type) {
-        return type == Oids.INT2 || type == Oids.INT4 || type == Oids.INT8;
     }
 
     private static boolean isFloat(int type) {

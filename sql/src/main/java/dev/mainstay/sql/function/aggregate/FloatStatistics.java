@@ -2,10 +2,10 @@ package dev.mainstay.sql.function.aggregate;
 
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.function.number.FloatFunctions;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `avg`, `variance` and `stddev` of floats, by the numerically stable algorithm of Youngs and
@@ -84,10 +84,6 @@ final class FloatStatistics {
         }
     }
 
-    private static double value(@Nullable Object argument) {
-        return ((Number) Objects.requireNonNull(argument)).doubleValue();
-    }
-
     private static final class Sum implements Aggregate.State {
 
         private boolean isEmpty = true;
@@ -95,7 +91,7 @@ final class FloatStatistics {
 
         @Override
         public void add(@Nullable Object[] arguments) {
-            double value = value(arguments[0]);
+            double value = StrictArguments.real(arguments[0]);
             sum = isEmpty ? value : FloatFunctions.add(sum, value);
             isEmpty = false;
         }
@@ -119,7 +115,7 @@ final class FloatStatistics {
 
         @Override
         public void add(@Nullable Object[] arguments) {
-            double value = value(arguments[0]);
+            double value = StrictArguments.real(arguments[0]);
             double before = sum;
             count++;
             sum += value;

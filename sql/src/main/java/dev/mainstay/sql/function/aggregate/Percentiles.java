@@ -3,8 +3,8 @@ package dev.mainstay.sql.function.aggregate;
 import static dev.mainstay.sql.function.StrictArguments.float8;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -111,8 +111,7 @@ final class Percentiles {
 
         private @Nullable Object at(double part) {
             if (!(part >= 0 && part <= 1)) {
-                throw new SqlException(
-                        SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                throw SqlErrors.numberOutOfRange(
                         "percentile value %s is not between 0 and 1"
                                 .formatted(
                                         Types.get(Oids.FLOAT8)

@@ -4,8 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.integer;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.function.number.IntegerFunctions;
@@ -60,7 +59,7 @@ final class TransitionFunctions {
     private static long part(@Nullable Object state, int index) {
         var parts = array(state).elements();
         if (parts.length != 2 || parts[0] == null || parts[1] == null) {
-            throw new SqlException(SqlState.INTERNAL_ERROR, "expected 2-element int8 array");
+            throw SqlErrors.internal("expected 2-element int8 array");
         }
         return int8(parts[index]);
     }
@@ -73,8 +72,7 @@ final class TransitionFunctions {
     static double[] floats(@Nullable Object state, int count) {
         var parts = array(state).elements();
         if (parts.length != count || Arrays.asList(parts).contains(null)) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR, "expected " + count + "-element float8 array");
+            throw SqlErrors.internal("expected " + count + "-element float8 array");
         }
         return Arrays.stream(parts).mapToDouble(StrictArguments::float8).toArray();
     }

@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Codec;
@@ -104,7 +105,7 @@ public final class ArrayFunctions {
     private static PgArray trim(PgArray array, int count) {
         int length = array.dimensions() == 0 ? 0 : array.lengths()[0];
         if (count < 0 || count > length) {
-            throw ArrayErrors.subscript(
+            throw SqlErrors.arraySubscript(
                     "number of elements to trim must be between 0 and " + length);
         }
         if (count == length) {

@@ -4,8 +4,9 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
@@ -61,7 +62,7 @@ public final class ElementFunctions {
             return null;
         }
         if (start == null) {
-            throw ArrayErrors.isNull("initial position must not be null");
+            throw SqlErrors.nullNotAllowed("initial position must not be null");
         }
         int lower = array.lowerBounds()[0];
         for (int i = Math.clamp((long) start - lower, 0, Integer.MAX_VALUE);
@@ -134,7 +135,7 @@ public final class ElementFunctions {
             @Nullable PgArray bounds,
             boolean hasBounds) {
         if (dimensions == null || (hasBounds && bounds == null)) {
-            throw ArrayErrors.isNull("dimension array or low bound array cannot be null");
+            throw SqlErrors.nullNotAllowed("dimension array or low bound array cannot be null");
         }
         int[] lengths = numbers(dimensions, "Dimension array must be one dimensional.");
         if (lengths.length > ArrayErrors.MAX_DIMENSIONS) {
@@ -172,7 +173,7 @@ public final class ElementFunctions {
         for (int i = 0; i < numbers.length; i++) {
             var element = array.elements()[i];
             if (element == null) {
-                throw ArrayErrors.isNull("dimension values cannot be null");
+                throw SqlErrors.nullNotAllowed("dimension values cannot be null");
             }
             numbers[i] = (int) element;
         }
@@ -180,18 +181,17 @@ public final class ElementFunctions {
     }
 
     private static SqlException wrongSubscripts(String detail) {
-        return ArrayErrors.subscript("wrong number of array subscripts").withDetail(detail);
+        return ValueErrors.wrongSubscriptCount().withDetail(detail);
     }
 
     /// Returns the number of thresholds that are at most `value`. The thresholds must be sorted.
     private static int bucket(Object value, PgArray thresholds) {
         if (thresholds.dimensions() > 1) {
-            throw ArrayErrors.subscript("thresholds must be one-dimensional array");
+            throw SqlErrors.arraySubscript("thresholds must be one-dimensional array");
         }
         for (var threshold : thresholds.elements()) {
             if (threshold == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "thresholds array must not contain NULLs");
+                throw SqlErrors.nullNotAllowed("thresholds array must not contain NULLs");
             }
         }
         var codec = thresholds.elementType().codec();

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.array;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
@@ -35,9 +34,7 @@ public final class EnumFunctions {
         var type = call.argumentType(0);
         var labels = call.env().catalog().labels(type.oid());
         if (labels.isEmpty()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "enum " + type.name() + " contains no values");
+            throw SqlErrors.wrongState("enum " + type.name() + " contains no values");
         }
         return labels;
     }

@@ -7,8 +7,8 @@ import static dev.mainstay.sql.function.StrictArguments.integer;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -64,15 +64,11 @@ public final class SeriesFunctions {
         return rows.iterator();
     }
 
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
-    }
-
     private static Iterator<@Nullable Object> integers(
             @Nullable Object[] arguments, LongFunction<Object> box) {
         long step = arguments.length > 2 ? integer(arguments[2]) : 1;
         if (step == 0) {
-            throw invalid("step size cannot equal zero");
+            throw SqlErrors.invalidParameter("step size cannot equal zero");
         }
         return new Numbers(integer(arguments[0]), integer(arguments[1]), step, box);
     }
@@ -121,7 +117,7 @@ public final class SeriesFunctions {
         var stop = finite(numeric(arguments[1]), "stop value");
         var step = arguments.length > 2 ? finite(numeric(arguments[2]), "step size") : Numeric.ONE;
         if (step.signum() == 0) {
-            throw invalid("step size cannot equal zero");
+            throw SqlErrors.invalidParameter("step size cannot equal zero");
         }
         return new NumericSeries(start, stop, step);
     }
@@ -162,7 +158,8 @@ public final class SeriesFunctions {
 
     private static Numeric finite(Numeric value, String what) {
         if (!value.isFinite()) {
-            throw invalid(what + " cannot be " + (value.isNaN() ? "NaN" : "infinity"));
+            throw SqlErrors.invalidParameter(
+                    what + " cannot be " + (value.isNaN() ? "NaN" : "infinity"));
         }
         return value;
     }

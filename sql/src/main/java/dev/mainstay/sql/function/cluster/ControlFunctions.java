@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.cluster;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.Cluster;
@@ -54,8 +53,7 @@ public final class ControlFunctions {
     /// Implements `pg_ls_waldir`, which only superusers and members of `pg_monitor` may call.
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
         if (!call.env().session().identity().isMemberOf(MONITOR)) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function pg_ls_waldir");
+            throw SqlErrors.denied("permission denied for function pg_ls_waldir");
         }
         var rows = new ArrayList<@Nullable Object>();
         for (var file : cluster(call).logFiles()) {

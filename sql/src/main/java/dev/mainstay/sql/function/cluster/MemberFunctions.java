@@ -1,7 +1,8 @@
 package dev.mainstay.sql.function.cluster;
 
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.Cluster;
@@ -37,10 +38,9 @@ public final class MemberFunctions {
         return call.env().engine().cluster();
     }
 
-    private static void checkMayChange(CallSite call, String function) {
+    static void checkMayChange(CallSite call, String function) {
         if (!call.env().session().identity().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
+            throw SqlErrors.denied("permission denied for function " + function);
         }
     }
 
@@ -54,10 +54,7 @@ public final class MemberFunctions {
         return cluster(call).nodes().stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new SqlException(
-                                SqlState.UNDEFINED_OBJECT,
-                                "member \"" + name + "\" does not exist"));
+                .orElseThrow(() -> ObjectErrors.noMember(name));
     }
 
     /// Adds a member. A voter starts to vote as soon as it has caught up, with no further step. A
@@ -72,16 +69,13 @@ public final class MemberFunctions {
             throw SqlException.unsupported("a member that votes and holds no data");
         }
         if (!role.equals("voter") && !role.equals("replica")) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "invalid role of a member: \"" + role + "\"")
+            throw SqlErrors.invalidParameter("invalid role of a member: \"" + role + "\"")
                     .withHint("It is \"voter\" or \"replica\".");
         }
         var address = String.valueOf(arguments[0]);
         var upstream = (String) arguments[2];
         if (upstream != null && role.equals("voter")) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE, "a voter cannot have an upstream")
+            throw SqlErrors.invalidParameter("a voter cannot have an upstream")
                     .withHint("Add role => 'replica'.");
         }
         audit(call, "ha.add_member", address);
@@ -99,9 +93,7 @@ public final class MemberFunctions {
         checkMayChange(call, "promote_member");
         var node = member(call, String.valueOf(name));
         if (node.votes()) {
-            throw new SqlException(
-                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                    "member \"" + node.name() + "\" is a voter already");
+            throw SqlErrors.wrongState("member \"" + node.name() + "\" is a voter already");
         }
         audit(call, "ha.promote_member", node.name());
         cluster(call).promote(node.name());
@@ -121,8 +113,7 @@ public final class MemberFunctions {
     private static Object replace(CallSite call, @Nullable Object name, @Nullable Object address) {
         checkMayChange(call, "replace_member");
         if (name == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "the name of a member must not be null");
+            throw SqlErrors.nullNotAllowed("the name of a member must not be null");
         }
         audit(call, "ha.replace_member", address == null ? name.toString() : name + " " + address);
         return start(cluster(call).replace(name.toString(), (String) address));
@@ -131,8 +122,7 @@ public final class MemberFunctions {
     private static Object alter(CallSite call, @Nullable Object[] arguments) {
         checkMayChange(call, "alter_node");
         if (!(arguments[0] instanceof String name && arguments[1] instanceof String setting)) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED,
+            throw SqlErrors.nullNotAllowed(
                     "the names of a member and of a setting must not be null");
         }
         call.env().session().memberSettings().set(name, setting, (String) arguments[2]);

@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -75,12 +76,11 @@ public final class RecoveryFunctions {
     }
 
     private static Object pause(CallSite call, boolean isPaused) {
-        checkMaySwitch(call, isPaused ? "pg_wal_replay_pause" : "pg_wal_replay_resume");
+        MemberFunctions.checkMayChange(
+                call, isPaused ? "pg_wal_replay_pause" : "pg_wal_replay_resume");
         inRecovery(call, "");
         if (isPaused && "off".equals(call.env().setting("ha.allow_voter_pause")) && votes(call)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "recovery cannot be paused on a member that votes")
+            throw SqlErrors.wrongState("recovery cannot be paused on a member that votes")
                     .withDetail("ha.allow_voter_pause is off.");
         }
         var replay = call.env().session().current().transaction().store().replay();
@@ -110,25 +110,23 @@ public final class RecoveryFunctions {
     ///
     /// @param what the operation that cannot be executed, for the hint
     static SqlException inProgress(String what) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is in progress")
+        return SqlErrors.wrongState("recovery is in progress")
                 .withHint(what + " cannot be executed during recovery.");
     }
 
     private static Object switchSegment(CallSite call) {
-        checkMaySwitch(call, "pg_switch_wal");
+        MemberFunctions.checkMayChange(call, "pg_switch_wal");
         checkLeader(call);
         var archive = archive(call);
         return archive == null ? current(call) : (Object) archive.switchSegment();
     }
 
     private static Object createRestorePoint(CallSite call, @Nullable Object argument) {
-        checkMaySwitch(call, "pg_create_restore_point");
+        MemberFunctions.checkMayChange(call, "pg_create_restore_point");
         checkLeader(call);
         var name = String.valueOf(argument);
         if (name.getBytes(StandardCharsets.UTF_8).length > POINT_NAME_BYTES_MAX) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "value too long for restore point (maximum %d characters)"
                             .formatted(POINT_NAME_BYTES_MAX));
         }
@@ -151,8 +149,7 @@ public final class RecoveryFunctions {
         if (isInRecovery(call)) {
             return answer;
         }
-        throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is not in progress")
+        throw SqlErrors.wrongState("recovery is not in progress")
                 .withHint("Recovery control functions can only be executed during recovery.");
     }
 
@@ -162,31 +159,22 @@ public final class RecoveryFunctions {
         return millis < 0 || isHeld ? null : new Interval(0, 0, millis * MILLI);
     }
 
-    private static void checkMaySwitch(CallSite call, String function) {
-        if (!call.env().session().identity().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
-        }
-    }
-
     private static Duration patience(int seconds) {
         if (seconds <= 0) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-                    "\"wait_seconds\" must not be negative or zero");
+            throw SqlErrors.numberOutOfRange("\"wait_seconds\" must not be negative or zero");
         }
         return Duration.ofSeconds(seconds);
     }
 
     private static Object promote(CallSite call, @Nullable Object wait, @Nullable Object seconds) {
-        checkMaySwitch(call, "pg_promote");
+        MemberFunctions.checkMayChange(call, "pg_promote");
         inRecovery(call, "");
         var patience = patience(int4(seconds));
         return switchOver(call, cluster(call).self(), bool(wait), patience) != null;
     }
 
     private static @Nullable Object switchOver(CallSite call, @Nullable Object[] arguments) {
-        checkMaySwitch(call, "switchover");
+        MemberFunctions.checkMayChange(call, "switchover");
         var target = arguments[0] instanceof String name ? name : null;
         boolean waits = !(arguments[1] instanceof Boolean wait) || wait;
         int seconds = arguments[2] instanceof Integer given ? given : 60;

@@ -3,8 +3,7 @@ package dev.mainstay.sql.function.cluster;
 import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Env;
@@ -56,8 +55,7 @@ public final class SlotFunctions {
         var identity = call.env().session().identity();
         var role = call.env().catalog().role(identity.currentRole());
         if (!identity.isSuperuser() && (role == null || !role.replicates())) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                     "must be superuser or replication role to use replication slots");
         }
         return call.env().session().slots();
@@ -111,8 +109,7 @@ public final class SlotFunctions {
         var original = slots(call).definition(String.valueOf(name));
         if ((original.plugin() != null) != isLogical) {
             // PostgreSQL 15 names the two kinds in this order.
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot copy %s replication slot \"%s\" as a %s replication slot"
                             .formatted(
                                     isLogical ? "logical" : "physical",
@@ -126,8 +123,7 @@ public final class SlotFunctions {
         return (call, arguments) -> {
             var slots = slots(call);
             if (arguments[0] == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "slot name must not be null");
+                throw SqlErrors.nullNotAllowed("slot name must not be null");
             }
             long lsn = arguments[1] instanceof Long given && given > 0 ? given : Long.MAX_VALUE;
             long rows =
@@ -145,23 +141,20 @@ public final class SlotFunctions {
 
     private static List<String> options(@Nullable Object argument) {
         if (!(argument instanceof PgArray array)) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "options array must not be null");
+            throw SqlErrors.nullNotAllowed("options array must not be null");
         }
         if (array.dimensions() > 1) {
-            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "array must be one-dimensional");
+            throw SqlErrors.notSupported("array must be one-dimensional");
         }
         var options = new ArrayList<String>();
         for (var element : array.elements()) {
             if (element == null) {
-                throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED, "array must not contain nulls");
+                throw SqlErrors.notSupported("array must not contain nulls");
             }
             options.add(element.toString());
         }
         if (options.size() % 2 != 0) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "array must have even number of elements");
+            throw SqlErrors.notSupported("array must have even number of elements");
         }
         return options;
     }
@@ -169,7 +162,7 @@ public final class SlotFunctions {
     private static Object advance(CallSite call, @Nullable Object name, @Nullable Object lsn) {
         var slots = slots(call);
         if (int8(lsn) == 0) {
-            throw new SqlException(SqlState.INTERNAL_ERROR, "invalid target WAL LSN");
+            throw SqlErrors.internal("invalid target WAL LSN");
         }
         return answer(name, slots.advance(String.valueOf(name), int8(lsn)));
     }

@@ -3,14 +3,15 @@ package dev.mainstay.sql.function.extension;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.support.MessageDigests;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
-import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Locale;
@@ -27,7 +28,9 @@ public final class DigestFunctions {
     private DigestFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.two("pg_digest", (_, a, b) -> Bytes.wrap(digest(algorithm(text(b)), raw(a))))
+        builtins.two(
+                        "pg_digest",
+                        (_, a, b) -> Bytes.wrap(MessageDigests.digest(algorithm(text(b)), raw(a))))
                 .many("pg_hmac", (_, a) -> Bytes.wrap(hmac(raw(a[0]), raw(a[1]), text(a[2]))))
                 .one("pg_random_bytes", (_, a) -> random(int4(a)))
                 .zero("pg_random_uuid", _ -> UUID.randomUUID());
@@ -49,18 +52,9 @@ public final class DigestFunctions {
             case "sha384" -> "SHA-384";
             case "sha512" -> "SHA-512";
             default ->
-                    throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+                    throw SqlErrors.invalidParameter(
                             "Cannot use \"" + name + "\": No such hash algorithm");
         };
-    }
-
-    static byte[] digest(String algorithm, byte[] bytes) {
-        try {
-            return MessageDigest.getInstance(algorithm).digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has " + algorithm, e);
-        }
     }
 
     private static byte[] hmac(byte[] bytes, byte[] key, String name) {

@@ -3,8 +3,8 @@ package dev.mainstay.sql.function.extension;
 import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.ComparisonFunctions;
 import dev.mainstay.sql.type.Hstore;
@@ -106,12 +106,12 @@ public final class HstoreFunctions {
 
     private static Hstore zip(PgArray keys, @Nullable PgArray values) {
         if (keys.dimensions() > 1 || (values != null && values.dimensions() > 1)) {
-            throw badArray("wrong number of array subscripts");
+            throw ValueErrors.wrongSubscriptCount();
         }
         if (values != null
                 && !(Arrays.equals(keys.lengths(), values.lengths())
                         && Arrays.equals(keys.lowerBounds(), values.lowerBounds()))) {
-            throw badArray("arrays must have same bounds");
+            throw SqlErrors.arraySubscript("arrays must have same bounds");
         }
         var pairs = new Hstore.Builder();
         for (int i = 0; i < keys.elements().length; i++) {
@@ -124,13 +124,13 @@ public final class HstoreFunctions {
     private static Hstore ofPairs(PgArray array) {
         @Nullable Object[] elements = array.elements();
         if (array.dimensions() > 2) {
-            throw badArray("wrong number of array subscripts");
+            throw ValueErrors.wrongSubscriptCount();
         }
         if (array.dimensions() == 2 && array.lengths()[1] != 2) {
-            throw badArray("array must have two columns");
+            throw SqlErrors.arraySubscript("array must have two columns");
         }
         if (elements.length % 2 != 0) {
-            throw badArray("array must have even number of elements");
+            throw SqlErrors.arraySubscript("array must have even number of elements");
         }
         var pairs = new Hstore.Builder();
         for (int i = 0; i < elements.length; i += 2) {
@@ -141,14 +141,9 @@ public final class HstoreFunctions {
 
     private static String key(@Nullable Object key) {
         if (key == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for hstore key");
+            throw SqlErrors.nullNotAllowed("null value not allowed for hstore key");
         }
         return (String) key;
-    }
-
-    private static SqlException badArray(String message) {
-        return new SqlException(SqlState.ARRAY_ELEMENT_ERROR, message);
     }
 
     private static Hstore withoutKeys(Hstore pairs, Set<String> keys) {

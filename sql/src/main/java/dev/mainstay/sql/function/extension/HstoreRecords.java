@@ -1,8 +1,7 @@
 package dev.mainstay.sql.function.extension;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
@@ -44,7 +43,7 @@ final class HstoreRecords {
             CallSite call, @Nullable Object base, @Nullable Object given) {
         var type = baseType(call);
         if (type.kind() != TypeKind.COMPOSITE && type.oid() != Oids.RECORD) {
-            throw new SqlException(SqlState.DATATYPE_MISMATCH, "first argument must be a rowtype");
+            throw SqlErrors.typeMismatch("first argument must be a rowtype");
         }
         if (!(given instanceof Hstore pairs)) {
             return base;
@@ -109,8 +108,7 @@ final class HstoreRecords {
                                 column.name(), Objects.requireNonNull(type), column.typmod()));
             }
         } else if (row == null) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "record type has not been registered");
+            throw SqlErrors.wrongObjectType("record type has not been registered");
         } else {
             for (int i = 0; i < row.fields().length; i++) {
                 columns.add(

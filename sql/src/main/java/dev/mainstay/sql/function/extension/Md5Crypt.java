@@ -2,9 +2,8 @@ package dev.mainstay.sql.function.extension;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.type.Texts;
+import dev.mainstay.support.MessageDigests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// The password hash `$1$` of FreeBSD's `crypt`: a thousand rounds of MD5.
 final class Md5Crypt {
@@ -48,7 +47,7 @@ final class Md5Crypt {
     }
 
     private static byte[] digest(byte[] password, byte[] salt) {
-        var md5 = md5();
+        var md5 = MessageDigests.of("MD5");
         md5.update(password);
         md5.update(salt);
         var digest = md5.digest(password);
@@ -74,13 +73,5 @@ final class Md5Crypt {
             digest = md5.digest(round % 2 == 1 ? digest : password);
         }
         return digest;
-    }
-
-    private static MessageDigest md5() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has MD5", e);
-        }
     }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.extension;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -64,7 +65,7 @@ public final class PasswordFunctions {
                     SqlState.EXTERNAL_ROUTINE_INVOCATION_EXCEPTION, "crypt(3) returned NULL");
         }
         if (setting.length() < 2 || setting.startsWith("$2a$") || setting.startsWith("$2x$")) {
-            throw invalid("invalid salt");
+            throw SqlErrors.invalidParameter("invalid salt");
         }
         throw desUnsupported();
     }
@@ -76,7 +77,7 @@ public final class PasswordFunctions {
         return switch (Ascii.lower(algorithm)) {
             case "bf" -> {
                 if (cost != 0 && (cost < COST_MIN || cost > COST_MAX)) {
-                    throw invalid("gen_salt: Incorrect number of rounds");
+                    throw SqlErrors.invalidParameter("gen_salt: Incorrect number of rounds");
                 }
                 yield String.format(
                         Locale.ROOT,
@@ -86,12 +87,12 @@ public final class PasswordFunctions {
             }
             case "md5" -> {
                 if (cost != 0 && cost != Md5Crypt.ROUNDS) {
-                    throw invalid("gen_salt: Incorrect number of rounds");
+                    throw SqlErrors.invalidParameter("gen_salt: Incorrect number of rounds");
                 }
                 yield Md5Crypt.PREFIX + encode(random).substring(0, Md5Crypt.SALT_BYTES);
             }
             case "des", "xdes" -> throw desUnsupported();
-            default -> throw invalid("gen_salt: Unknown salt algorithm");
+            default -> throw SqlErrors.invalidParameter("gen_salt: Unknown salt algorithm");
         };
     }
 
@@ -106,10 +107,6 @@ public final class PasswordFunctions {
         var out = new StringBuilder();
         text.chars().forEach(digit -> out.append(to.charAt(from.indexOf(digit))));
         return out.toString();
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 
     private static SqlException desUnsupported() {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.extension;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.support.MessageDigests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -74,7 +75,7 @@ public final class UuidFunctions {
                         .putLong(space.getLeastSignificantBits())
                         .put(text)
                         .array();
-        var digest = ByteBuffer.wrap(DigestFunctions.digest(algorithm, bytes));
+        var digest = ByteBuffer.wrap(MessageDigests.digest(algorithm, bytes));
         long high =
                 (digest.getLong() & ~(0xFL << VERSION_SHIFT)) | ((long) version << VERSION_SHIFT);
         return new UUID(high, (digest.getLong() & VARIANT_BITS) | VARIANT);

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.format;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import java.util.Locale;
 
 /// Names of months and days, and Roman numbers.
@@ -57,8 +56,7 @@ final class CalendarNames {
     static String ordinal(CharSequence number) {
         int length = number.length();
         if (length == 0 || number.charAt(length - 1) < '0' || number.charAt(length - 1) > '9') {
-            throw new SqlException(
-                    SqlState.INVALID_TEXT_REPRESENTATION, "\"" + number + "\" is not a number");
+            throw SqlErrors.invalidText("\"" + number + "\" is not a number");
         }
         boolean isTeen = length > 1 && number.charAt(length - 2) == '1';
         return switch (isTeen ? '0' : number.charAt(length - 1)) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.format;
 
 import static dev.mainstay.sql.function.format.DateTemplate.isSeparator;
-import static dev.mainstay.sql.function.format.DateTemplate.isSpace;
+import static dev.mainstay.sql.type.Ascii.isSpace;
 
 import dev.mainstay.sql.function.format.DatePattern.Field;
 import dev.mainstay.sql.function.format.DateTemplate.Kind;

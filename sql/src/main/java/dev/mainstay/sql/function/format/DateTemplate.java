@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.format;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.type.Ascii;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ record DateTemplate(List<Node> nodes) {
         int end = at + Character.charCount(template.codePointAt(at));
         char c = template.charAt(at);
         var kind = isQuoted ? Kind.TEXT : isSeparator(c) ? Kind.SEPARATOR : Kind.OTHER;
-        if (!isQuoted && isSpace(c)) {
+        if (!isQuoted && Ascii.isSpace(c)) {
             kind = Kind.SPACE;
         }
         nodes.add(new Node(kind, null, false, Ordinal.NONE, template.substring(at, end)));
@@ -129,9 +130,5 @@ record DateTemplate(List<Node> nodes) {
                 && !(c >= 'A' && c <= 'Z')
                 && !(c >= 'a' && c <= 'z')
                 && !(c >= '0' && c <= '9');
-    }
-
-    static boolean isSpace(char c) {
-        return c == ' ' || (c >= '\t' && c <= '\r');
     }
 }

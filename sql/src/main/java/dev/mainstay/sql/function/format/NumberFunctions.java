@@ -7,8 +7,7 @@ import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigDecimal;
@@ -51,7 +50,7 @@ final class NumberFunctions {
     private static int toInt4(BigDecimal value) {
         var rounded = value.setScale(0, RoundingMode.HALF_UP);
         if (rounded.toBigInteger().bitLength() >= Integer.SIZE) {
-            throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "integer out of range");
+            throw SqlErrors.numberOutOfRange("integer out of range");
         }
         return rounded.intValue();
     }
@@ -59,8 +58,7 @@ final class NumberFunctions {
     private static String number(Numeric value, String format) {
         var template = NumberTemplate.of(format);
         if (template.isRoman && !value.isFinite()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to integer");
         }
         if (!value.isFinite()) {

@@ -1,8 +1,9 @@
 package dev.mainstay.sql.function.format;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.format.NumberTemplate.SignPlace;
+import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Numeric;
@@ -47,8 +48,7 @@ final class NumberScanner {
     }
 
     private static SqlException notForInput(String field) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED, "\"" + field + "\" not supported for input");
+        return SqlErrors.notSupported("\"" + field + "\" not supported for input");
     }
 
     private Numeric value() {
@@ -123,10 +123,6 @@ final class NumberScanner {
         }
     }
 
-    private boolean isDigit(int index) {
-        return index < input.length() && input.charAt(index) >= '0' && input.charAt(index) <= '9';
-    }
-
     /// Reads one character of the number, and leaves `at` on the last character read.
     private void digit(boolean isDigitField) {
         if (input.charAt(at) == ' ') {
@@ -142,7 +138,7 @@ final class NumberScanner {
             return;
         }
         boolean isRead = false;
-        if (isDigit(at)) {
+        if (Ascii.isDigitAt(input, at)) {
             if (hasPoint && after == template.after) {
                 return;
             }
@@ -174,7 +170,7 @@ final class NumberScanner {
 
     private void trailingSign(boolean isRead) {
         boolean hasSign = template.sign != SignPlace.NONE;
-        if (hasSign && isRead && at + 1 < input.length() && !isDigit(at + 1)) {
+        if (hasSign && isRead && at + 1 < input.length() && !Ascii.isDigitAt(input, at + 1)) {
             char next = input.charAt(at + 1);
             if (next == '-' || next == '+') {
                 sign = next;

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.function.format;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.memory.BoundedCache;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -160,7 +159,7 @@ final class NumberTemplate {
 
     private void add(Field field) {
         if (isExponential && field != Field.EXPONENT) {
-            throw wrong("\"EEEE\" must be the last pattern used");
+            throw SqlErrors.syntax("\"EEEE\" must be the last pattern used");
         }
         switch (field) {
             case NINE -> digit(false);
@@ -237,7 +236,7 @@ final class NumberTemplate {
                         && !isRoman
                         && !hasShift;
         if (!isPlain) {
-            throw wrong("\"EEEE\" is incompatible with other formats")
+            throw SqlErrors.syntax("\"EEEE\" is incompatible with other formats")
                     .withDetail(
                             "\"EEEE\" may only be used together with digit and decimal point"
                                     + " patterns.");
@@ -247,11 +246,7 @@ final class NumberTemplate {
 
     private static void check(boolean isRight, String message) {
         if (!isRight) {
-            throw wrong(message);
+            throw SqlErrors.syntax(message);
         }
-    }
-
-    private static SqlException wrong(String message) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message);
     }
 }

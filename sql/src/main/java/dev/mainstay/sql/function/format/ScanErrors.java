@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.format;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -20,8 +21,7 @@ final class ScanErrors {
     }
 
     static SqlException onlyToChar(String field) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                 "formatting field \"" + field + "\" is only supported in to_char");
     }
 
@@ -61,8 +61,7 @@ final class ScanErrors {
         try {
             return Integer.parseInt(digits);
         } catch (NumberFormatException e) {
-            throw new SqlException(
-                            SqlState.DATETIME_FIELD_OVERFLOW,
+            throw SqlErrors.datetimeOverflow(
                             "value for \"" + field + "\" in source string is out of range")
                     .withDetail("Value must be in the range -2147483648 to 2147483647.");
         }
@@ -78,11 +77,5 @@ final class ScanErrors {
                 .withHint(
                         "Do not mix Gregorian and ISO week date conventions in a formatting"
                                 + " template.");
-    }
-
-    static SqlException outOfRange(String input) {
-        return new SqlException(
-                SqlState.DATETIME_FIELD_OVERFLOW,
-                "date/time field value out of range: \"" + input + "\"");
     }
 }

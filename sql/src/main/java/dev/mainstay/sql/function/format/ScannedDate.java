@@ -1,7 +1,9 @@
 package dev.mainstay.sql.function.format;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.format.DatePattern.Calendar;
 import dev.mainstay.sql.function.format.DatePattern.Field;
 import dev.mainstay.sql.type.Zone;
@@ -137,8 +139,7 @@ final class ScannedDate {
                 return date;
             }
         }
-        throw new SqlException(
-                SqlState.DATETIME_FIELD_OVERFLOW, "date out of range: \"" + input + "\"");
+        throw SqlErrors.datetimeOverflow("date out of range: \"" + input + "\"");
     }
 
     long timestamp(String input, Zone zone) {
@@ -188,7 +189,7 @@ final class ScannedDate {
                         && parts.micros >= 0
                         && parts.micros < Timestamps.SECOND;
         if ((hasDate && !isDate) || !isTime) {
-            throw ScanErrors.outOfRange(input);
+            throw ValueErrors.fieldOutOfRange(input);
         }
         if (zoneSign != 0 && (get(Field.ZONE_HOUR) > 15 || get(Field.ZONE_MINUTE) > 59)) {
             throw new SqlException(

@@ -2,8 +2,8 @@ package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.kind.TypeKind;
@@ -124,7 +124,7 @@ final class FromJson {
 
     private Object array(JsonSource source, PgType type, int typmod, String place) {
         if (source.kind() != Kind.ARRAY) {
-            throw malformed("expected JSON array").withHint(place);
+            throw SqlErrors.invalidText("expected JSON array").withHint(place);
         }
         var element = call.env().catalog().type(type.element());
         if (element == null) {
@@ -167,7 +167,7 @@ final class FromJson {
             String place) {
         var elements = array.elements();
         if (elements.size() != lengths[dimension]) {
-            throw malformed("malformed JSON array")
+            throw SqlErrors.invalidText("malformed JSON array")
                     .withDetail(
                             "Multidimensional arrays must have sub-arrays with matching"
                                     + " dimensions.");
@@ -178,12 +178,8 @@ final class FromJson {
             } else if (element.kind() == Kind.ARRAY) {
                 collect(element, lengths, dimension + 1, type, typmod, values, place);
             } else {
-                throw malformed("expected JSON array").withHint(place);
+                throw SqlErrors.invalidText("expected JSON array").withHint(place);
             }
         }
-    }
-
-    private static SqlException malformed(String message) {
-        return new SqlException(SqlState.INVALID_TEXT_REPRESENTATION, message);
     }
 }

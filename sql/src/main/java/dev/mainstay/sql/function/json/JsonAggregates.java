@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
@@ -34,7 +35,7 @@ final class JsonAggregates {
     }
 
     private static SqlException noName() {
-        return JsonConstructors.invalid("field name must not be null");
+        return SqlErrors.invalidParameter("field name must not be null");
     }
 
     private static long sizeOf(Json value) {

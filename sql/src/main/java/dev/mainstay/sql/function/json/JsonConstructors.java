@@ -4,8 +4,8 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.bool;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Json;
@@ -112,7 +112,7 @@ final class JsonConstructors {
             }
             var key = spread.values[i];
             if (key == null) {
-                throw invalid("argument " + (i + 1) + " cannot be null")
+                throw SqlErrors.invalidParameter("argument " + (i + 1) + " cannot be null")
                         .withHint("Object keys should be text.");
             }
             JsonWriter.quote(writer.out(), ToJsonText.key(key, spread.type(call, i), call));
@@ -133,7 +133,7 @@ final class JsonConstructors {
         for (int i = 0; i < spread.values.length; i += 2) {
             var key = spread.values[i];
             if (key == null) {
-                throw invalid("argument " + (i + 1) + ": key must not be null");
+                throw SqlErrors.invalidParameter("argument " + (i + 1) + ": key must not be null");
             }
             keys.add(ToJsonText.key(key, spread.type(call, i), call));
             values.add(ToJson.of(spread.values[i + 1], spread.type(call, i + 1), call));
@@ -143,16 +143,12 @@ final class JsonConstructors {
 
     private static void checkEven(int count, String function) {
         if (count % 2 != 0) {
-            throw invalid("argument list must have even number of elements")
+            throw SqlErrors.invalidParameter("argument list must have even number of elements")
                     .withHint(
                             "The arguments of "
                                     + function
                                     + "() must consist of alternating keys and values.");
         }
-    }
-
-    static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 
     /// Keys and texts, as `json_object` makes an object of them.
@@ -164,8 +160,7 @@ final class JsonConstructors {
 
         void add(@Nullable Object key, @Nullable Object value) {
             if (key == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "null value not allowed for object key");
+                throw SqlErrors.nullNotAllowed("null value not allowed for object key");
             }
             keys.add((String) key);
             values.add((String) value);
@@ -198,21 +193,17 @@ final class JsonConstructors {
         }
     }
 
-    private static SqlException wrong(String message) {
-        return new SqlException(SqlState.ARRAY_ELEMENT_ERROR, message);
-    }
-
     /// Reads keys and values from `{key, value, …}` or `{{key, value}, …}`.
     private static Pairs pairs(PgArray array) {
         int dimensions = array.dimensions();
         if (dimensions > 2) {
-            throw wrong("wrong number of array subscripts");
+            throw ValueErrors.wrongSubscriptCount();
         }
         if (dimensions == 1 && array.elements().length % 2 != 0) {
-            throw wrong("array must have even number of elements");
+            throw SqlErrors.arraySubscript("array must have even number of elements");
         }
         if (dimensions == 2 && array.lengths()[1] != 2) {
-            throw wrong("array must have two columns");
+            throw SqlErrors.arraySubscript("array must have two columns");
         }
         var pairs = new Pairs();
         for (int i = 0; i < array.elements().length; i += 2) {
@@ -223,10 +214,10 @@ final class JsonConstructors {
 
     private static Pairs pairs(PgArray keys, PgArray values) {
         if (keys.dimensions() > 1 || keys.dimensions() != values.dimensions()) {
-            throw wrong("wrong number of array subscripts");
+            throw ValueErrors.wrongSubscriptCount();
         }
         if (keys.elements().length != values.elements().length) {
-            throw wrong("mismatched array dimensions");
+            throw SqlErrors.arraySubscript("mismatched array dimensions");
         }
         var pairs = new Pairs();
         for (int i = 0; i < keys.elements().length; i++) {

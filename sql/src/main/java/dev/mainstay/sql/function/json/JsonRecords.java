@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
@@ -56,13 +56,9 @@ final class JsonRecords {
             return columns;
         }
         if (type.kind() != TypeKind.PSEUDO) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "first argument of " + function + " must be a row type");
+            throw SqlErrors.typeMismatch("first argument of " + function + " must be a row type");
         }
-        throw new SqlException(
-                        SqlState.FEATURE_NOT_SUPPORTED,
-                        "could not determine row type for result of " + function)
+        throw SqlErrors.notSupported("could not determine row type for result of " + function)
                 .withHint(
                         "Provide a non-null record argument, or call the function in the FROM"
                                 + " clause using a column definition list.");
@@ -93,15 +89,14 @@ final class JsonRecords {
             }
         }
         if (!detail.isEmpty()) {
-            throw new SqlException(
-                            SqlState.DATATYPE_MISMATCH,
+            throw SqlErrors.typeMismatch(
                             "function return row and query-specified return row do not match")
                     .withDetail(detail);
         }
     }
 
     static SqlException notAnObject(String function, JsonSource source) {
-        return JsonConstructors.invalid(
+        return SqlErrors.invalidParameter(
                 "cannot call "
                         + function
                         + (source.kind() == Kind.ARRAY ? " on an array" : " on a scalar"));
@@ -137,12 +132,12 @@ final class JsonRecords {
                     !isText
                             ? "a non-array"
                             : source.kind() == Kind.OBJECT ? "an object" : "a scalar";
-            throw JsonConstructors.invalid("cannot call " + function + " on " + what);
+            throw SqlErrors.invalidParameter("cannot call " + function + " on " + what);
         }
         return source.elements().stream()
                 .<@Nullable Object>map(element -> {
                     if (element.kind() != Kind.OBJECT) {
-                        throw JsonConstructors.invalid(
+                        throw SqlErrors.invalidParameter(
                                 "argument of " + function + " must be an array of objects");
                     }
                     var row = maker.row(element, call.resultType().oid(), columns, (PgRecord) base);

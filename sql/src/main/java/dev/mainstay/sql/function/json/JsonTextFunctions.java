@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.PgArray;
@@ -89,7 +90,7 @@ final class JsonTextFunctions {
 
     private static int length(JsonNode node) {
         if (node.kind() != Kind.ARRAY) {
-            throw JsonConstructors.invalid(
+            throw SqlErrors.invalidParameter(
                     "cannot get array length of a " + (node.isScalar() ? "scalar" : "non-array"));
         }
         return node.values().size();
@@ -97,7 +98,7 @@ final class JsonTextFunctions {
 
     private static Iterator<@Nullable Object> keys(JsonNode node) {
         if (node.kind() != Kind.OBJECT) {
-            throw JsonConstructors.invalid(
+            throw SqlErrors.invalidParameter(
                     "cannot call json_object_keys on "
                             + (node.isScalar() ? "a scalar" : "an array"));
         }
@@ -107,7 +108,7 @@ final class JsonTextFunctions {
     private static Iterator<@Nullable Object> elements(String input, boolean isText) {
         var node = JsonNode.parse(input);
         if (node.kind() != Kind.ARRAY) {
-            throw JsonConstructors.invalid(
+            throw SqlErrors.invalidParameter(
                     "cannot call json_array_elements"
                             + (isText ? "_text" : "")
                             + " on a "
@@ -134,7 +135,7 @@ final class JsonTextFunctions {
     }
 
     private static SqlException cannotDeconstruct(JsonNode node) {
-        return JsonConstructors.invalid(
+        return SqlErrors.invalidParameter(
                 node.isScalar()
                         ? "cannot deconstruct a scalar"
                         : "cannot deconstruct an array as an object");

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.json;
 
 import static dev.mainstay.sql.function.json.JsonbFunctions.json;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -51,6 +52,6 @@ final class JsonbCasts {
 
     private static SqlException cannotCast(Json value, String type) {
         var kind = value instanceof Json.Numeral ? "numeric" : JsonbFunctions.typeOf(value);
-        return JsonConstructors.invalid("cannot cast jsonb " + kind + " to type " + type);
+        return SqlErrors.invalidParameter("cannot cast jsonb " + kind + " to type " + type);
     }
 }

@@ -7,8 +7,9 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 import static dev.mainstay.sql.function.json.JsonbFunctions.json;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.json.PathChange.Kind;
 import dev.mainstay.sql.type.Json;
@@ -59,8 +60,7 @@ final class JsonbChanges {
         }
         return switch (treatment == null ? "" : (String) treatment) {
             case "raise_exception" ->
-                    throw new SqlException(
-                                    SqlState.NULL_VALUE_NOT_ALLOWED, "JSON value must not be null")
+                    throw SqlErrors.nullNotAllowed("JSON value must not be null")
                             .withDetail(
                                     "Exception was raised because null_value_treatment is"
                                             + " \"raise_exception\".")
@@ -71,7 +71,7 @@ final class JsonbChanges {
             case "delete_key" -> PathChange.apply(Kind.DELETE, json(a[0]), array(a[1]), null);
             case "return_target" -> json(a[0]);
             default ->
-                    throw JsonConstructors.invalid(
+                    throw SqlErrors.invalidParameter(
                             "null_value_treatment must be \"delete_key\", \"return_target\","
                                     + " \"use_json_null\", or \"raise_exception\"");
         };
@@ -97,8 +97,7 @@ final class JsonbChanges {
 
     private static Set<String> keys(PgArray array) {
         if (array.dimensions() > 1) {
-            throw new SqlException(
-                    SqlState.ARRAY_ELEMENT_ERROR, "wrong number of array subscripts");
+            throw ValueErrors.wrongSubscriptCount();
         }
         var keys = new HashSet<String>();
         for (var key : array.elements()) {
@@ -135,12 +134,12 @@ final class JsonbChanges {
     }
 
     private static SqlException cannotDelete() {
-        return JsonConstructors.invalid("cannot delete from scalar");
+        return SqlErrors.invalidParameter("cannot delete from scalar");
     }
 
     private static Json delete(Json value, int index) {
         if (value instanceof Json.Members) {
-            throw JsonConstructors.invalid("cannot delete from object using integer index");
+            throw SqlErrors.invalidParameter("cannot delete from object using integer index");
         }
         if (!(value instanceof Json.Array array)) {
             throw cannotDelete();

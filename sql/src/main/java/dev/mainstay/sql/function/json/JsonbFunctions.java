@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
@@ -100,7 +101,7 @@ final class JsonbFunctions {
         if (value instanceof Json.Array array) {
             return array.size();
         }
-        throw JsonConstructors.invalid(
+        throw SqlErrors.invalidParameter(
                 "cannot get array length of a " + (value.isScalar() ? "scalar" : "non-array"));
     }
 
@@ -108,7 +109,7 @@ final class JsonbFunctions {
         if (value instanceof Json.Members members) {
             return List.<@Nullable Object>of((Object[]) members.keys()).iterator();
         }
-        throw JsonConstructors.invalid(
+        throw SqlErrors.invalidParameter(
                 "cannot call jsonb_object_keys on " + (value.isScalar() ? "a scalar" : "an array"));
     }
 
@@ -118,13 +119,13 @@ final class JsonbFunctions {
                     .<@Nullable Object>map(element -> isText ? show(element) : element)
                     .iterator();
         }
-        throw JsonConstructors.invalid(
+        throw SqlErrors.invalidParameter(
                 "cannot extract elements from " + (value.isScalar() ? "a scalar" : "an object"));
     }
 
     private static Iterator<@Nullable Object> each(Json value, boolean isText) {
         if (!(value instanceof Json.Members members)) {
-            throw JsonConstructors.invalid(
+            throw SqlErrors.invalidParameter(
                     "cannot call jsonb_each" + (isText ? "_text" : "") + " on a non-object");
         }
         var types = isText ? JsonPathSteps.KEY_AND_TEXT : JsonPathSteps.KEY_AND_JSONB;

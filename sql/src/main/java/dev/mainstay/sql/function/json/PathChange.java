@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
 import java.util.Arrays;
@@ -34,11 +34,10 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
 
     static Json apply(Kind kind, Json target, PgArray path, @Nullable Json value) {
         if (path.dimensions() > 1) {
-            throw new SqlException(
-                    SqlState.ARRAY_ELEMENT_ERROR, "wrong number of array subscripts");
+            throw ValueErrors.wrongSubscriptCount();
         }
         if (target.isScalar()) {
-            throw JsonConstructors.invalid(
+            throw SqlErrors.invalidParameter(
                     kind == Kind.DELETE
                             ? "cannot delete path in scalar"
                             : "cannot set path in scalar");
@@ -52,9 +51,7 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
 
     private Json at(Json target, int level) {
         if (path[level] == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED,
-                    "path element at position " + (level + 1) + " is null");
+            throw SqlErrors.nullNotAllowed("path element at position " + (level + 1) + " is null");
         }
         return switch (target) {
             case Json.Members members -> in(members, level, (String) path[level]);
@@ -82,7 +79,7 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
             return new Json.Members(members.keys(), values);
         }
         if (kind.isInsert()) {
-            throw JsonConstructors.invalid("cannot replace existing key")
+            throw SqlErrors.invalidParameter("cannot replace existing key")
                     .withHint("Try using the function jsonb_set to replace key value.");
         }
         if (value == null) {
@@ -100,8 +97,7 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
     private Json in(Json.Array array, int level, String step) {
         var number = JsonPathSteps.index(step);
         if (number == null) {
-            throw new SqlException(
-                    SqlState.INVALID_TEXT_REPRESENTATION,
+            throw SqlErrors.invalidText(
                     "path element at position "
                             + (level + 1)
                             + " is not an integer: \""

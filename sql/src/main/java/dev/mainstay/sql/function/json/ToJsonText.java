@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.json;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Hstore;
@@ -161,8 +160,7 @@ final class ToJsonText {
                         && type.oid() != Oids.JSON
                         && type.oid() != Oids.JSONB;
         if (!isScalar) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "key value must be scalar, not array, composite, or json");
         }
         return type.oid() == Oids.BOOL ? value.toString() : text(value, type, call);

@@ -3,8 +3,8 @@ package dev.mainstay.sql.function.network;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.network.NetworkFunctions.inet;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Inet;
 import java.math.BigInteger;
@@ -32,9 +32,7 @@ final class AddressArithmetic {
 
     private static Inet combine(String name, Inet a, Inet b, Logic logic) {
         if (a.maxBits() != b.maxBits()) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "cannot " + name + " inet values of different sizes");
+            throw SqlErrors.invalidParameter("cannot " + name + " inet values of different sizes");
         }
         byte[] address = new byte[a.address().length];
         for (int i = 0; i < address.length; i++) {
@@ -48,7 +46,7 @@ final class AddressArithmetic {
     }
 
     private static SqlException outOfRange() {
-        return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "result is out of range");
+        return SqlErrors.numberOutOfRange("result is out of range");
     }
 
     private static Inet add(Inet value, BigInteger by) {
@@ -65,9 +63,7 @@ final class AddressArithmetic {
 
     private static long distance(Inet a, Inet b) {
         if (a.maxBits() != b.maxBits()) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "cannot subtract inet values of different sizes");
+            throw SqlErrors.invalidParameter("cannot subtract inet values of different sizes");
         }
         var difference = number(a).subtract(number(b));
         if (difference.bitLength() == 128) {

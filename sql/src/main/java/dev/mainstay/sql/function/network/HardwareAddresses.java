@@ -2,8 +2,7 @@ package dev.mainstay.sql.function.network;
 
 import static dev.mainstay.sql.function.StrictArguments.int8;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.ComparisonFunctions;
 
@@ -43,9 +42,7 @@ final class HardwareAddresses {
 
     private static long narrow(long eight) {
         if ((eight & 0xFFFFL << 24) != MIDDLE) {
-            throw new SqlException(
-                            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-                            "macaddr8 data out of range to convert to macaddr")
+            throw SqlErrors.numberOutOfRange("macaddr8 data out of range to convert to macaddr")
                     .withHint(
                             "Only addresses that have FF and FE as values in the 4th and 5th bytes"
                                     + " from the left, for example xx:xx:xx:ff:fe:xx:xx:xx, are"

@@ -2,8 +2,7 @@ package dev.mainstay.sql.function.network;
 
 import static dev.mainstay.sql.function.StrictArguments.int4;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.ComparisonFunctions;
 import dev.mainstay.sql.type.Inet;
@@ -86,8 +85,7 @@ public final class NetworkFunctions {
     private static Inet withBits(Inet value, int wanted, boolean isCidr) {
         int bits = wanted == -1 ? value.maxBits() : wanted;
         if (bits < 0 || bits > value.maxBits()) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE, "invalid mask length: " + bits);
+            throw SqlErrors.invalidParameter("invalid mask length: " + bits);
         }
         return isCidr ? masked(value, bits, false) : new Inet(value.address(), bits);
     }
@@ -120,9 +118,7 @@ public final class NetworkFunctions {
 
     private static Inet merge(Inet a, Inet b) {
         if (!isSameFamily(a, b)) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "cannot merge addresses from different families");
+            throw SqlErrors.invalidParameter("cannot merge addresses from different families");
         }
         return masked(a, a.commonBits(b, Math.min(a.bits(), b.bits())), false);
     }

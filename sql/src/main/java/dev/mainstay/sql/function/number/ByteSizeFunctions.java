@@ -4,8 +4,8 @@ import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Numeric;
@@ -107,6 +107,6 @@ public final class ByteSizeFunctions {
     }
 
     private static SqlException invalid(String text) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid size: \"" + text + "\"");
+        return SqlErrors.invalidParameter("invalid size: \"" + text + "\"");
     }
 }

@@ -2,10 +2,10 @@ package dev.mainstay.sql.function.number;
 
 import static dev.mainstay.sql.function.StrictArguments.float4;
 import static dev.mainstay.sql.function.StrictArguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.real;
 
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Arithmetic, roots, powers and logarithms of float4 and float8. Overflow and underflow are
 /// errors.
@@ -29,10 +29,6 @@ public final class FloatFunctions {
         registerSigns(builtins);
         registerRounding(builtins);
         registerPowers(builtins);
-    }
-
-    private static double real(@Nullable Object value) {
-        return ((Number) Objects.requireNonNull(value)).doubleValue();
     }
 
     private static void registerReal(Builtins builtins) {
@@ -63,7 +59,7 @@ public final class FloatFunctions {
 
     private static float quotient(float a, float b) {
         if (b == 0 && !Float.isNaN(a)) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         float quotient = a / b;
         if (Float.isInfinite(quotient) && !Float.isInfinite(a)) {
@@ -103,7 +99,7 @@ public final class FloatFunctions {
 
     public static double divide(double a, double b) {
         if (b == 0 && !Double.isNaN(a)) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         double quotient = a / b;
         if (Double.isInfinite(quotient) && !Double.isInfinite(a)) {

@@ -5,6 +5,7 @@ import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.integer;
 
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 
 /// Arithmetic and bitwise operators of int2, int4 and int8.
@@ -90,7 +91,7 @@ public final class IntegerFunctions {
 
     private static long quotient(long a, long b) {
         if (b == 0) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         if (a == Long.MIN_VALUE && b == -1) {
             throw IntegerWidth.INT8.outOfRange();
@@ -100,7 +101,7 @@ public final class IntegerFunctions {
 
     private static long remainder(long a, long b) {
         if (b == 0) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         return a % b;
     }

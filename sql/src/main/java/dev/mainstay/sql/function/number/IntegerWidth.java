@@ -1,7 +1,8 @@
 package dev.mainstay.sql.function.number;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigInteger;
 
@@ -27,7 +28,7 @@ public enum IntegerWidth {
     }
 
     public SqlException outOfRange() {
-        return NumberErrors.outOfRange(type);
+        return ValueErrors.outOfRange(type);
     }
 
     /// Converts a number to this type, or throws 22003 if it is out of range.
@@ -60,8 +61,7 @@ public enum IntegerWidth {
     /// Rounds to the nearest integer, and ties away from zero.
     public Object of(Numeric value) {
         if (!value.isFinite()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to " + type);
         }
         if (value.isSmallInteger()) {

@@ -3,8 +3,7 @@ package dev.mainstay.sql.function.number;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.type.Numeric;
@@ -42,8 +41,7 @@ public final class LsnFunctions {
 
     private static long add(long position, Numeric bytes, String verb) {
         if (bytes.isNaN()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot %s NaN %s pg_lsn".formatted(verb, verb.equals("add") ? "to" : "from"));
         }
         return position(number(position).add(bytes));
@@ -51,13 +49,12 @@ public final class LsnFunctions {
 
     private static long position(Numeric value) {
         if (!value.isFinite()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to pg_lsn");
         }
         var whole = value.round(0).unscaled();
         if (whole.signum() < 0 || whole.bitLength() > 64) {
-            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "pg_lsn out of range");
+            throw SqlErrors.invalidParameter("pg_lsn out of range");
         }
         return whole.longValue();
     }

@@ -4,12 +4,11 @@ import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.integer;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Numeric;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Arithmetic and casts of money, which counts hundredths.
 public final class MoneyFunctions {
@@ -32,28 +31,31 @@ public final class MoneyFunctions {
                     .two("cash_div_" + type, (_, a, b) -> quotient(int8(a), integer(b)));
         }
         for (var type : new String[] {"flt4", "flt8"}) {
-            builtins.two("cash_mul_" + type, (_, a, b) -> multiply(int8(a), real(b)))
-                    .two(type + "_mul_cash", (_, a, b) -> multiply(int8(b), real(a)))
+            builtins.two(
+                            "cash_mul_" + type,
+                            (_, a, b) -> multiply(int8(a), StrictArguments.real(b)))
+                    .two(
+                            type + "_mul_cash",
+                            (_, a, b) -> multiply(int8(b), StrictArguments.real(a)))
                     .two(
                             "cash_div_" + type,
-                            (_, a, b) -> rounded(FloatFunctions.divide((double) int8(a), real(b))));
+                            (_, a, b) ->
+                                    rounded(
+                                            FloatFunctions.divide(
+                                                    (double) int8(a), StrictArguments.real(b))));
         }
-    }
-
-    private static double real(@Nullable Object value) {
-        return ((Number) Objects.requireNonNull(value)).doubleValue();
     }
 
     private static double ratio(double a, double b) {
         if (b == 0) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         return a / b;
     }
 
     private static long quotient(long a, long b) {
         if (b == 0) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         return a / b;
     }
@@ -61,7 +63,7 @@ public final class MoneyFunctions {
     private static long rounded(double value) {
         double whole = Math.rint(value);
         if (!(whole >= Long.MIN_VALUE && whole < -(double) Long.MIN_VALUE)) {
-            throw NumberErrors.outOfRange("money");
+            throw ValueErrors.outOfRange("money");
         }
         return (long) whole;
     }
@@ -73,7 +75,7 @@ public final class MoneyFunctions {
     private static long multiply(long amount, long by) {
         long product = amount * by;
         if (Math.multiplyHigh(amount, by) != product >> 63) {
-            throw NumberErrors.outOfRange("money");
+            throw ValueErrors.outOfRange("money");
         }
         return product;
     }
@@ -81,7 +83,7 @@ public final class MoneyFunctions {
     private static long add(long a, long b) {
         long sum = a + b;
         if (((a ^ sum) & (b ^ sum)) < 0) {
-            throw NumberErrors.outOfRange("money");
+            throw ValueErrors.outOfRange("money");
         }
         return sum;
     }
@@ -89,7 +91,7 @@ public final class MoneyFunctions {
     private static long subtract(long a, long b) {
         long difference = a - b;
         if (((a ^ b) & (a ^ difference)) < 0) {
-            throw NumberErrors.outOfRange("money");
+            throw ValueErrors.outOfRange("money");
         }
         return difference;
     }
@@ -100,8 +102,7 @@ public final class MoneyFunctions {
 
     private static Object ofNumeric(Numeric value) {
         if (!value.isFinite()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to bigint");
         }
         return IntegerWidth.INT8.of(value.multiply(Numeric.of(100)));

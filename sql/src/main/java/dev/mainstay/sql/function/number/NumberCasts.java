@@ -9,6 +9,7 @@ import static dev.mainstay.sql.function.StrictArguments.integer;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Floats;
 import dev.mainstay.sql.type.Numeric;
@@ -37,14 +38,14 @@ public final class NumberCasts {
 
     private static String internalChar(int value) {
         if (value < Byte.MIN_VALUE || value > Byte.MAX_VALUE) {
-            throw NumberErrors.outOfRange("\"char\"");
+            throw ValueErrors.outOfRange("\"char\"");
         }
         return value == 0 ? "" : String.valueOf((char) (value & 0xFF));
     }
 
     private static long oid(long value) {
         if (value < 0 || value > MAX_OID) {
-            throw NumberErrors.outOfRange("OID");
+            throw ValueErrors.outOfRange("OID");
         }
         return value;
     }

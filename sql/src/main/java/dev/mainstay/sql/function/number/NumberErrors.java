@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.number;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -7,15 +8,6 @@ import dev.mainstay.sql.error.SqlState;
 public final class NumberErrors {
 
     private NumberErrors() {}
-
-    /// Returns error 22003, such as `integer out of range`.
-    public static SqlException outOfRange(String type) {
-        return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
-    }
-
-    public static SqlException divisionByZero() {
-        return new SqlException(SqlState.DIVISION_BY_ZERO, "division by zero");
-    }
 
     static SqlException overflow() {
         return valueOutOfRange("overflow");
@@ -26,11 +18,11 @@ public final class NumberErrors {
     }
 
     private static SqlException valueOutOfRange(String how) {
-        return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: " + how);
+        return SqlErrors.numberOutOfRange("value out of range: " + how);
     }
 
     static SqlException inputOutOfRange() {
-        return new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "input is out of range");
+        return SqlErrors.numberOutOfRange("input is out of range");
     }
 
     static SqlException power(String message) {

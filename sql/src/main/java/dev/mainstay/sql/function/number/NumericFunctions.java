@@ -5,8 +5,8 @@ import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericCodec;
@@ -124,13 +124,10 @@ public final class NumericFunctions {
 
     private static Numeric factorial(long value) {
         if (value < 0) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-                    "factorial of a negative number is undefined");
+            throw SqlErrors.numberOutOfRange("factorial of a negative number is undefined");
         }
         if (value > MAX_FACTORIAL) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
+            throw ValueErrors.numericOverflow();
         }
         return value < 2 ? Numeric.ONE : Numeric.of(product(2, value), 0);
     }

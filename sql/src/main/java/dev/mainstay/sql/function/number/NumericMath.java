@@ -1,8 +1,7 @@
 package dev.mainstay.sql.function.number;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericScale;
 import java.math.BigDecimal;
@@ -70,18 +69,13 @@ public final class NumericMath {
         double estimate = exponent.doubleValue();
         if (Math.abs(estimate) >= MAX_EXPONENT) {
             if (estimate > 0) {
-                throw overflow();
+                throw ValueErrors.numericOverflow();
             }
             return Numeric.of(0, scale);
         }
         int digits = scale + (int) Math.max(0, estimate * LOG10_E) + GUARD;
         return Numeric.of(
                 exp(exponent, new MathContext(digits)).setScale(scale, RoundingMode.HALF_UP));
-    }
-
-    private static SqlException overflow() {
-        return new SqlException(
-                SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
     }
 
     /// Computes e to the power by halving the exponent until the series is short, then squaring the
@@ -179,7 +173,7 @@ public final class NumericMath {
         int digits = scale + GUARD + Math.abs(weightOfLn(base)) + Math.abs(weight);
         var divisor = ln(base.toBigDecimal(), digits);
         if (divisor.signum() == 0) {
-            throw NumberErrors.divisionByZero();
+            throw ValueErrors.divisionByZero();
         }
         return Numeric.of(
                 ln(value.toBigDecimal(), digits).divide(divisor, scale, RoundingMode.HALF_UP));
@@ -209,7 +203,7 @@ public final class NumericMath {
                         .doubleValue();
         if (Math.abs(estimate) > MAX_EXPONENT * 1.003) {
             if (estimate > 0) {
-                throw overflow();
+                throw ValueErrors.numericOverflow();
             }
             return Numeric.of(0, NumericScale.MAX_SHOWN);
         }

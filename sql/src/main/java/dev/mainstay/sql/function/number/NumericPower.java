@@ -1,8 +1,7 @@
 package dev.mainstay.sql.function.number;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericScale;
 import java.math.BigDecimal;
@@ -68,8 +67,7 @@ final class NumericPower {
         var number = base.toBigDecimal();
         double weight = exponent * log10(number.abs());
         if (weight > MAX_DIGITS) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
+            throw ValueErrors.numericOverflow();
         }
         if (weight + 1 < -scale) {
             return Numeric.of(0, scale);

@@ -3,8 +3,7 @@ package dev.mainstay.sql.function.range;
 import static dev.mainstay.sql.function.StrictArguments.array;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -68,9 +67,7 @@ final class MultirangeFunctions {
         var ranges = new CheckedList<PgRange>();
         for (var element : array.elements()) {
             if (element == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED,
-                        "multirange values cannot contain null members");
+                throw SqlErrors.nullNotAllowed("multirange values cannot contain null members");
             }
             ranges.add((PgRange) element);
         }

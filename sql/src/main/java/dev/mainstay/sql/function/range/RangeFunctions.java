@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.range;
 
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -58,7 +59,7 @@ public final class RangeFunctions {
         if (flags.length() != 2
                 || "[(".indexOf(flags.charAt(0)) < 0
                 || "])".indexOf(flags.charAt(1)) < 0) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "invalid range bound flags")
+            throw SqlErrors.syntax("invalid range bound flags")
                     .withHint("Valid values are \"[]\", \"[)\", \"(]\", and \"()\".");
         }
         return flags;

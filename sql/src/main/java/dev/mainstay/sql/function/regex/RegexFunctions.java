@@ -3,8 +3,7 @@ package dev.mainstay.sql.function.regex;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Ascii;
 import org.jspecify.annotations.Nullable;
@@ -97,8 +96,7 @@ public final class RegexFunctions {
 
     static void check(int value, int least, String name) {
         if (value < least) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "invalid value for parameter \"%s\": %d".formatted(name, value));
         }
     }
@@ -106,8 +104,7 @@ public final class RegexFunctions {
     static RegexOptions optionsWithoutGlobal(String flags, String function) {
         var options = RegexOptions.of(flags);
         if (options.isGlobal()) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     function + "() does not support the \"global\" option");
         }
         return options;

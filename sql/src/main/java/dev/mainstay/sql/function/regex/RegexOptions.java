@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 
 /// The options of a pattern, set by the letters of a flags argument or of `(?…)`.
 ///
@@ -35,9 +35,7 @@ record RegexOptions(
     }
 
     static SqlException invalid(String flag) {
-        return new SqlException(
-                SqlState.INVALID_PARAMETER_VALUE,
-                "invalid regular expression option: \"" + flag + "\"");
+        return SqlErrors.invalidParameter("invalid regular expression option: \"" + flag + "\"");
     }
 
     RegexOptions asAdvanced() {

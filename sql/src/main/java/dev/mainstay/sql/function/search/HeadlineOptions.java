@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.search;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -79,7 +78,7 @@ record HeadlineOptions(
 
     private static void require(boolean isValid, String message) {
         if (!isValid) {
-            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+            throw SqlErrors.invalidParameter(message);
         }
     }
 }

@@ -6,8 +6,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 import dev.mainstay.sql.catalog.TextSearchObject.Kind;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TokenType;
@@ -66,9 +65,7 @@ final class InspectionFunctions {
         } else if (!Ascii.lower(text(parser))
                 .replace("\"", "")
                 .matches("(pg_catalog\\.)?default")) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "text search parser \"" + parser + "\" does not exist");
+            throw SqlErrors.undefinedObject("text search parser \"" + parser + "\" does not exist");
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.search;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.TsVector;
@@ -23,8 +23,7 @@ final class JsonDocuments {
     /// Reads the last argument of `jsonb_to_tsvector`, which names the kinds of values to index.
     static Set<String> flags(Json flags) {
         if (flags instanceof Json.Members) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "wrong flag type, only arrays and scalars are allowed");
         }
         var found = new HashSet<String>();
@@ -42,7 +41,7 @@ final class JsonDocuments {
     }
 
     private static SqlException wrongFlag(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message)
+        return SqlErrors.invalidParameter(message)
                 .withHint(
                         "Possible values are: \"string\", \"numeric\", \"boolean\", \"key\", and"
                                 + " \"all\".");

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.List;
@@ -92,7 +92,6 @@ public final class OptionList {
     }
 
     private SqlException invalid() {
-        return new SqlException(
-                SqlState.SYNTAX_ERROR, "invalid parameter list format: \"" + text + "\"");
+        return SqlErrors.syntax("invalid parameter list format: \"" + text + "\"");
     }
 }

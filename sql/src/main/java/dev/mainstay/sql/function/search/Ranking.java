@@ -6,8 +6,7 @@ import static dev.mainstay.sql.function.StrictArguments.int4;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgArray;
@@ -66,17 +65,16 @@ final class Ranking {
     private static float[] weights(PgArray given) {
         if (given.dimensions() != 1 || given.elements().length < 4) {
             var fault = given.dimensions() == 1 ? "is too short" : "must be one-dimensional";
-            throw new SqlException(SqlState.ARRAY_ELEMENT_ERROR, "array of weight " + fault);
+            throw SqlErrors.arraySubscript("array of weight " + fault);
         }
         if (Arrays.asList(given.elements()).contains(null)) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "array of weight must not contain nulls");
+            throw SqlErrors.nullNotAllowed("array of weight must not contain nulls");
         }
         var weights = new float[4];
         for (int i = 0; i < weights.length; i++) {
             float weight = float4(given.elements()[i]);
             if (weight > 1) {
-                throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "weight out of range");
+                throw SqlErrors.invalidParameter("weight out of range");
             }
             weights[i] = weight >= 0 ? weight : DEFAULT_WEIGHTS[i];
         }

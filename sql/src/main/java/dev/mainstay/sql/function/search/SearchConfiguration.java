@@ -6,8 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.TextSearchObject.Kind;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TokenType;
 import dev.mainstay.sql.type.Oids;
@@ -84,8 +83,7 @@ final class SearchConfiguration {
     static TextSearchObject get(CatalogView catalog, Kind kind, int oid) {
         var object = TextSearchObject.find(catalog, kind, oid);
         if (object == null) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR,
+            throw SqlErrors.internal(
                     "cache lookup failed for "
                             + kind.description()
                             + " "
@@ -103,9 +101,7 @@ final class SearchConfiguration {
             if (3L * (token.end() - token.start()) > TsVector.LEXEME_BYTES_MAX
                     && Texts.byteLength(parser.text(token)) > TsVector.LEXEME_BYTES_MAX) {
                 var notice =
-                        new SqlException(
-                                        SqlState.PROGRAM_LIMIT_EXCEEDED,
-                                        "word is too long to be indexed")
+                        SqlErrors.limitExceeded("word is too long to be indexed")
                                 .withDetail("Words longer than 2047 characters are ignored.");
                 env.sendNotice(new Notice(Notice.Severity.NOTICE, notice));
             } else {

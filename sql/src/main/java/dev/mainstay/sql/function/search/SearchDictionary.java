@@ -2,8 +2,8 @@ package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.catalog.BuiltInTextSearch;
 import dev.mainstay.sql.catalog.TextSearchObject;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.text.CaseFunctions;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Texts;
@@ -51,14 +51,14 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
                             .filter(known -> Ascii.lower(known).equals(option.name()))
                             .findAny()
                             .orElseThrow(() ->
-                                    invalid(
+                                    SqlErrors.invalidParameter(
                                             "unrecognized "
                                                     + template
                                                     + " parameter: \""
                                                     + option.name()
                                                     + "\""));
             if (values.put(name, option.value()) != null) {
-                throw invalid("multiple " + name + " parameters");
+                throw SqlErrors.invalidParameter("multiple " + name + " parameters");
             }
         }
         return values;
@@ -70,9 +70,7 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
                 switch (Ascii.lower(options.getOrDefault("Accept", "true"))) {
                     case "true", "on", "1" -> true;
                     case "false", "off", "0" -> false;
-                    default ->
-                            throw new SqlException(
-                                    SqlState.SYNTAX_ERROR, "accept requires a Boolean value");
+                    default -> throw SqlErrors.syntax("accept requires a Boolean value");
                 };
         return new SearchDictionary(
                 token -> {
@@ -107,7 +105,7 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
     private static String required(Map<String, String> options, String name) {
         var value = options.get(name);
         if (value == null) {
-            throw invalid("missing " + name + " parameter");
+            throw SqlErrors.invalidParameter("missing " + name + " parameter");
         }
         return value;
     }
@@ -115,9 +113,5 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
     static SqlException needsFile(String what) {
         return SqlException.unsupported(what)
                 .withDetail("Text search reads no files on the server.");
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 }

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.catalog.BuiltInTextSearch;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Ascii;
 import java.lang.reflect.Constructor;
 import java.util.function.UnaryOperator;
@@ -28,8 +27,7 @@ final class Stemmers {
     static UnaryOperator<String> of(String language) {
         var name = Ascii.lower(language);
         if (!BuiltInTextSearch.LANGUAGES.contains(name) && !name.equals("porter")) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
+            throw SqlErrors.undefinedObject(
                     "no Snowball stemmer available for language \""
                             + language
                             + "\" and encoding \"UTF8\"");

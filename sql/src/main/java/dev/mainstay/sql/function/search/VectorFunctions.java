@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.array;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -110,7 +111,7 @@ final class VectorFunctions {
         int weight = weight(letter);
         if (weight < 0) {
             int code = letter.isEmpty() ? 0 : letter.charAt(0);
-            throw new SqlException(SqlState.INTERNAL_ERROR, "unrecognized weight: " + code);
+            throw SqlErrors.internal("unrecognized weight: " + code);
         }
         return map(
                 vector,
@@ -132,14 +133,11 @@ final class VectorFunctions {
         var isKept = new boolean[4];
         for (var letter : letters.elements()) {
             if (letter == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "weight array may not contain nulls");
+                throw SqlErrors.nullNotAllowed("weight array may not contain nulls");
             }
             int weight = weight((String) letter);
             if (weight < 0) {
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
-                        "unrecognized weight: \"" + letter + "\"");
+                throw SqlErrors.invalidParameter("unrecognized weight: \"" + letter + "\"");
             }
             isKept[weight] = true;
         }
@@ -164,8 +162,7 @@ final class VectorFunctions {
         var result = new TsVector.Builder();
         for (var lexeme : lexemes.elements()) {
             if (lexeme == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "lexeme array may not contain nulls");
+                throw SqlErrors.nullNotAllowed("lexeme array may not contain nulls");
             }
             if (lexeme.equals("")) {
                 throw new SqlException(

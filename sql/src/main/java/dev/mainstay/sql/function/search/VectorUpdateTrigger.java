@@ -2,8 +2,7 @@ package dev.mainstay.sql.function.search;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Trigger;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
@@ -81,8 +80,7 @@ public final class VectorUpdateTrigger {
     /// The name needs its schema, so that the trigger does not depend on the search path.
     private Object named(String name) {
         if (!name.contains(".")) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "text search configuration name \"" + name + "\" must be schema-qualified");
         }
         return SearchConfiguration.named(env, name);
@@ -92,8 +90,7 @@ public final class VectorUpdateTrigger {
         var regconfig =
                 row.fields()[column(name, "configuration column", "regconfig", Oids.REGCONFIG) - 1];
         if (regconfig == null) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED,
+            throw SqlErrors.nullNotAllowed(
                     "configuration column \"" + name + "\" must not be null");
         }
         return regconfig;
@@ -103,14 +100,11 @@ public final class VectorUpdateTrigger {
     private int column(String name, String role, String typeName, int... types) {
         var column = table.column(name);
         if (column == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN, role + " \"" + name + "\" does not exist");
+            throw SqlErrors.undefinedColumn(role + " \"" + name + "\" does not exist");
         }
         int base = baseType(column.type());
         if (Arrays.stream(types).noneMatch(type -> type == base)) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "column \"" + name + "\" is not of " + typeName + " type");
+            throw SqlErrors.typeMismatch("column \"" + name + "\" is not of " + typeName + " type");
         }
         return column.number();
     }
@@ -122,7 +116,7 @@ public final class VectorUpdateTrigger {
 
     private static void require(boolean holds, String rule) {
         if (!holds) {
-            throw new SqlException(SqlState.INTERNAL_ERROR, "tsvector_update_trigger: " + rule);
+            throw SqlErrors.internal("tsvector_update_trigger: " + rule);
         }
     }
 }

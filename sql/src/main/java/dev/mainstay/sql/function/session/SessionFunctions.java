@@ -3,6 +3,8 @@ package dev.mainstay.sql.function.session;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -132,8 +134,7 @@ public final class SessionFunctions {
     private static Object terminate(
             CallSite call, @Nullable Object process, @Nullable Object timeout) {
         if ((Long) of(timeout) < 0) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");
+            throw SqlErrors.numberOutOfRange("\"timeout\" must not be negative");
         }
         return send(call, Signal.TERMINATE, null, process);
     }
@@ -146,9 +147,7 @@ public final class SessionFunctions {
 
     private static Object forgetStatements(CallSite call) {
         if (!call.env().session().identity().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied for function pg_stat_statements_reset");
+            throw SqlErrors.denied("permission denied for function pg_stat_statements_reset");
         }
         backends(call).resetStatementStatistics();
         return "";
@@ -166,9 +165,7 @@ public final class SessionFunctions {
     private static Object setting(CallSite call, String name) {
         var value = call.env().setting(name);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "unrecognized configuration parameter \"" + name + "\"");
+            throw ObjectErrors.noSetting(name);
         }
         return value;
     }
@@ -182,7 +179,7 @@ public final class SessionFunctions {
     private static Object set(CallSite call, @Nullable Object[] arguments) {
         var name = arguments[0];
         if (name == null) {
-            throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
+            throw SqlErrors.nullNotAllowed("SET requires parameter name");
         }
         var value = arguments[1];
         boolean isLocal = arguments[2] instanceof Boolean local && local;

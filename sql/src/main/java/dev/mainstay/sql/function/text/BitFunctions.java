@@ -4,8 +4,10 @@ import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.BitCodec;
 import dev.mainstay.sql.type.BitString;
@@ -150,7 +152,7 @@ public final class BitFunctions {
 
     private static long toNumber(BitString value, int size, String type) {
         if (value.length() > size) {
-            throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
+            throw ValueErrors.outOfRange(type);
         }
         long number = 0;
         for (int i = 0; i < value.length(); i++) {
@@ -192,8 +194,7 @@ public final class BitFunctions {
 
     private static boolean isSet(BitString value, int index) {
         if (index < 0 || index >= value.length()) {
-            throw new SqlException(
-                    SqlState.ARRAY_ELEMENT_ERROR,
+            throw SqlErrors.arraySubscript(
                     "bit index %d out of valid range (0..%d)".formatted(index, value.length() - 1));
         }
         return value.isSet(index);
@@ -201,7 +202,7 @@ public final class BitFunctions {
 
     static void checkBit(int bit) {
         if (bit != 0 && bit != 1) {
-            throw TextErrors.invalid("new bit must be 0 or 1");
+            throw SqlErrors.invalidParameter("new bit must be 0 or 1");
         }
     }
 

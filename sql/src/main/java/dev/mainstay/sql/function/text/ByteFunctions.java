@@ -4,8 +4,7 @@ import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.SubstringSearch;
@@ -106,8 +105,7 @@ public final class ByteFunctions {
 
     private static void check(long index, long length) {
         if (index < 0 || index >= length) {
-            throw new SqlException(
-                    SqlState.ARRAY_ELEMENT_ERROR,
+            throw SqlErrors.arraySubscript(
                     "index %d out of valid range, 0..%d".formatted(index, length - 1));
         }
     }

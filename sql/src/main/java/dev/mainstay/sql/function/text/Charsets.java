@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.text;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -85,7 +86,7 @@ public final class Charsets {
     private static Charset get(String name, String role) {
         var charset = find(name);
         if (charset == null) {
-            throw TextErrors.invalid(
+            throw SqlErrors.invalidParameter(
                     "invalid "
                             + (role.isEmpty() ? "" : role + " ")
                             + "encoding name \""

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.text;
 import static dev.mainstay.sql.function.StrictArguments.bytes;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.memory.CheckedText;
@@ -11,10 +12,9 @@ import dev.mainstay.sql.type.BytesCodec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.support.MessageDigests;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -34,20 +34,12 @@ public final class EncodeFunctions {
         for (var size : new String[] {"224", "256", "384", "512"}) {
             builtins.one(
                     "sha" + size + "_bytea",
-                    (_, a) -> Bytes.wrap(digest("SHA-" + size, bytes(a).bytes())));
+                    (_, a) -> Bytes.wrap(MessageDigests.digest("SHA-" + size, bytes(a).bytes())));
         }
     }
 
     private static String md5(byte[] bytes) {
-        return HexFormat.of().formatHex(digest("MD5", bytes));
-    }
-
-    private static byte[] digest(String algorithm, byte[] bytes) {
-        try {
-            return MessageDigest.getInstance(algorithm).digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has " + algorithm, e);
-        }
+        return HexFormat.of().formatHex(MessageDigests.digest("MD5", bytes));
     }
 
     private static String encode(Bytes value, String encoding) {
@@ -61,7 +53,7 @@ public final class EncodeFunctions {
     }
 
     private static SqlException unknown(String encoding) {
-        return TextErrors.invalid("unrecognized encoding: \"" + encoding + "\"");
+        return SqlErrors.invalidParameter("unrecognized encoding: \"" + encoding + "\"");
     }
 
     /// Encodes in the `escape` format. Unlike bytea's output function, it leaves control characters
@@ -111,7 +103,8 @@ public final class EncodeFunctions {
             int digit = 0;
             if (c == '=') {
                 if (end == 0 && count < 2) {
-                    throw TextErrors.invalid("unexpected \"=\" while decoding base64 sequence");
+                    throw SqlErrors.invalidParameter(
+                            "unexpected \"=\" while decoding base64 sequence");
                 }
                 end++;
             } else {
@@ -140,7 +133,7 @@ public final class EncodeFunctions {
     }
 
     private static SqlException endSequence() {
-        return TextErrors.invalid("invalid base64 end sequence")
+        return SqlErrors.invalidParameter("invalid base64 end sequence")
                 .withHint(
                         "Input data is missing padding, is truncated, or is otherwise corrupted.");
     }
@@ -159,7 +152,7 @@ public final class EncodeFunctions {
         if (c == '+' || c == '/') {
             return c == '+' ? 62 : 63;
         }
-        throw TextErrors.invalid(
+        throw SqlErrors.invalidParameter(
                 "invalid symbol \"%s\" found while decoding base64 sequence"
                         .formatted(Character.toString(text.codePointAt(at))));
     }

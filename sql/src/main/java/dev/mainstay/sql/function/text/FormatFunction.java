@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
@@ -85,7 +84,7 @@ public final class FormatFunction {
 
     private char peek() {
         if (at >= format.length()) {
-            throw TextErrors.invalid("unterminated format() type specifier").withHint(HINT);
+            throw SqlErrors.invalidParameter("unterminated format() type specifier").withHint(HINT);
         }
         return format.charAt(at);
     }
@@ -123,7 +122,7 @@ public final class FormatFunction {
         char type = peek();
         at++;
         if (type != 's' && type != 'I' && type != 'L') {
-            throw TextErrors.invalid(
+            throw SqlErrors.invalidParameter(
                             "unrecognized format() type specifier \""
                                     + Character.toString(format.codePointAt(at - 1))
                                     + "\"")
@@ -139,8 +138,7 @@ public final class FormatFunction {
         while (Ascii.isDigit(peek())) {
             value = value * 10 + format.charAt(at++) - '0';
             if (value > Integer.MAX_VALUE) {
-                throw new SqlException(
-                        SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "number is out of range");
+                throw SqlErrors.numberOutOfRange("number is out of range");
             }
         }
         return at == start ? -1 : (int) value;
@@ -148,7 +146,7 @@ public final class FormatFunction {
 
     private static int checkPosition(int position) {
         if (position == 0) {
-            throw TextErrors.invalid(
+            throw SqlErrors.invalidParameter(
                     "format specifies argument 0, but arguments are numbered from 1");
         }
         return position;
@@ -158,7 +156,7 @@ public final class FormatFunction {
         int position = number();
         if (position >= 0) {
             if (peek() != '$') {
-                throw TextErrors.invalid("width argument position must be ended by \"$\"");
+                throw SqlErrors.invalidParameter("width argument position must be ended by \"$\"");
             }
             at++;
             checkPosition(position);
@@ -183,7 +181,7 @@ public final class FormatFunction {
     private int next(int argument) {
         lastArgument = argument < 0 ? lastArgument + 1 : argument;
         if (lastArgument >= values.length) {
-            throw TextErrors.invalid("too few arguments for format()");
+            throw SqlErrors.invalidParameter("too few arguments for format()");
         }
         return lastArgument;
     }
@@ -192,8 +190,7 @@ public final class FormatFunction {
         var value = values[argument];
         if (value == null) {
             if (conversion == 'I') {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED,
+                throw SqlErrors.nullNotAllowed(
                         "null values cannot be formatted as an SQL identifier");
             }
             return conversion == 'L' ? "NULL" : "";

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.text;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 
 /// The range that SUBSTRING selects. `start` and `end` count from 0 and are clamped to the length.
 /// A start before the first position shortens the range.
@@ -29,7 +28,7 @@ record SubstringRange(int start, int end) {
             throw TextErrors.negativeLength();
         }
         if ((long) from + count > Integer.MAX_VALUE) {
-            throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "integer out of range");
+            throw SqlErrors.numberOutOfRange("integer out of range");
         }
         int start = Math.min(from - 1, length);
         return new SubstringRange(start, Math.clamp((long) from - 1 + count, 0, length));

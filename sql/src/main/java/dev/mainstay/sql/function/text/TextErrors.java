@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.text;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ValueLimit;
@@ -11,14 +12,6 @@ final class TextErrors {
     private static final long MAX_BYTES = 0x3FFF_FFFF;
 
     private TextErrors() {}
-
-    static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
-    }
-
-    static SqlException limit(String message) {
-        return new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, message);
-    }
 
     static SqlException negativeLength() {
         return new SqlException(SqlState.SUBSTRING_ERROR, "negative substring length not allowed");
@@ -33,7 +26,7 @@ final class TextErrors {
     /// Throws if a result of this many bytes exceeds PostgreSQL's limit.
     static void checkLength(long bytes) {
         if (bytes > MAX_BYTES) {
-            throw limit("requested length too large");
+            throw SqlErrors.limitExceeded("requested length too large");
         }
     }
 }

@@ -5,6 +5,7 @@ import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.Texts;
@@ -174,14 +175,14 @@ public final class TextFunctions {
     private static String character(int code) {
         if (code <= 0) {
             throw code == 0
-                    ? TextErrors.limit("null character not permitted")
-                    : TextErrors.invalid("character number must be positive");
+                    ? SqlErrors.limitExceeded("null character not permitted")
+                    : SqlErrors.invalidParameter("character number must be positive");
         }
         if (code > Character.MAX_CODE_POINT) {
-            throw TextErrors.limit("requested character too large for encoding: " + code);
+            throw SqlErrors.limitExceeded("requested character too large for encoding: " + code);
         }
         if (code >= Character.MIN_SURROGATE && code <= Character.MAX_SURROGATE) {
-            throw TextErrors.limit("requested character not valid for encoding: " + code);
+            throw SqlErrors.limitExceeded("requested character not valid for encoding: " + code);
         }
         return Character.toString(code);
     }
@@ -189,7 +190,7 @@ public final class TextFunctions {
     /// Returns field `number`, counted from 1. A negative number counts from the end.
     private static String splitPart(String text, String delimiter, int number) {
         if (number == 0) {
-            throw TextErrors.invalid("field position must not be zero");
+            throw SqlErrors.invalidParameter("field position must not be zero");
         }
         if (text.isEmpty() || delimiter.isEmpty()) {
             return number == 1 || number == -1 ? text : "";

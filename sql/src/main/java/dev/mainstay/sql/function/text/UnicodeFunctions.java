@@ -3,8 +3,7 @@ package dev.mainstay.sql.function.text;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import com.ibm.icu.text.Normalizer2;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.CheckedChars;
 import java.util.HexFormat;
@@ -35,7 +34,7 @@ public final class UnicodeFunctions {
             case "NFD" -> Normalizer2.getNFDInstance();
             case "NFKC" -> Normalizer2.getNFKCInstance();
             case "NFKD" -> Normalizer2.getNFKDInstance();
-            default -> throw TextErrors.invalid("invalid normalization form: " + name);
+            default -> throw SqlErrors.invalidParameter("invalid normalization form: " + name);
         };
     }
 
@@ -84,7 +83,7 @@ public final class UnicodeFunctions {
             int end = start + digits;
             for (int i = start; i < end; i++) {
                 if (i >= text.length() || !HexFormat.isHexDigit(text.charAt(i))) {
-                    throw new SqlException(SqlState.SYNTAX_ERROR, "invalid Unicode escape")
+                    throw SqlErrors.syntax("invalid Unicode escape")
                             .withHint(
                                     "Unicode escapes must be \\XXXX, \\+XXXXXX, \\uXXXX, or"
                                             + " \\UXXXXXXXX.");
@@ -96,7 +95,8 @@ public final class UnicodeFunctions {
 
         private void append(int code) {
             if (code <= 0 || code > Character.MAX_CODE_POINT) {
-                throw TextErrors.invalid("invalid Unicode code point: " + "%04X".formatted(code));
+                throw SqlErrors.invalidParameter(
+                        "invalid Unicode code point: " + "%04X".formatted(code));
             }
             boolean isLow = code >= Character.MIN_LOW_SURROGATE && code <= Character.MAX_SURROGATE;
             checkPair(isLow == (high != 0));
@@ -112,7 +112,7 @@ public final class UnicodeFunctions {
 
         private static void checkPair(boolean isRight) {
             if (!isRight) {
-                throw new SqlException(SqlState.SYNTAX_ERROR, "invalid Unicode surrogate pair");
+                throw SqlErrors.syntax("invalid Unicode surrogate pair");
             }
         }
     }

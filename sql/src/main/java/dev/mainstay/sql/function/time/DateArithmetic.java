@@ -6,8 +6,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
 import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Interval;
@@ -71,8 +70,7 @@ final class DateArithmetic {
 
     private static int subtract(int a, int b) {
         if (!Timestamps.isFiniteDate(a) || !Timestamps.isFiniteDate(b)) {
-            throw new SqlException(
-                    SqlState.DATETIME_FIELD_OVERFLOW, "cannot subtract infinite dates");
+            throw SqlErrors.datetimeOverflow("cannot subtract infinite dates");
         }
         return a - b;
     }
@@ -98,8 +96,7 @@ final class DateArithmetic {
 
     private static Interval subtract(long a, long b) {
         if (!Timestamps.isFinite(a) || !Timestamps.isFinite(b)) {
-            throw new SqlException(
-                    SqlState.DATETIME_FIELD_OVERFLOW, "cannot subtract infinite timestamps");
+            throw SqlErrors.datetimeOverflow("cannot subtract infinite timestamps");
         }
         return IntervalArithmetic.justifyHours(new Interval(0, 0, a - b));
     }

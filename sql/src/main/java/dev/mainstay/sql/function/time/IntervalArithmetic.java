@@ -1,7 +1,8 @@
 package dev.mainstay.sql.function.time;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.calendar.Julian;
 import dev.mainstay.sql.type.time.DateTimeParts;
@@ -17,7 +18,7 @@ public final class IntervalArithmetic {
     private IntervalArithmetic() {}
 
     static SqlException outOfRange() {
-        return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "interval out of range");
+        return SqlErrors.datetimeOverflow("interval out of range");
     }
 
     public static Interval negate(Interval a) {
@@ -69,7 +70,7 @@ public final class IntervalArithmetic {
 
     public static Interval divide(Interval a, double divisor) {
         if (divisor == 0) {
-            throw new SqlException(SqlState.DIVISION_BY_ZERO, "division by zero");
+            throw ValueErrors.divisionByZero();
         }
         return scale(a.months() / divisor, a.days() / divisor, a.micros() / divisor);
     }

@@ -54,7 +54,7 @@ final class IntervalFunctions {
                         (call, a) -> {
                             long now = Timestamps.toLocal(TimeArguments.now(call), zone(call));
                             return IntervalArithmetic.age(
-                                    midnight(now), local(micros(a), zone(call)));
+                                    midnight(now), TimeCasts.toLocal(micros(a), zone(call)));
                         });
     }
 
@@ -63,10 +63,6 @@ final class IntervalFunctions {
     }
 
     private static Interval age(long a, long b, Zone zone) {
-        return IntervalArithmetic.age(local(a, zone), local(b, zone));
-    }
-
-    private static long local(long timestamp, Zone zone) {
-        return Timestamps.isFinite(timestamp) ? Timestamps.toLocal(timestamp, zone) : timestamp;
+        return IntervalArithmetic.age(TimeCasts.toLocal(a, zone), TimeCasts.toLocal(b, zone));
     }
 }

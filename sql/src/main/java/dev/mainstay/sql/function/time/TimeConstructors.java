@@ -6,8 +6,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 import static dev.mainstay.sql.function.time.TimeArguments.now;
 import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Zone;
@@ -52,7 +51,7 @@ final class TimeConstructors {
 
     private static long ofUnixSeconds(double seconds) {
         if (Double.isNaN(seconds)) {
-            throw overflow("timestamp cannot be NaN");
+            throw SqlErrors.datetimeOverflow("timestamp cannot be NaN");
         }
         if (Double.isInfinite(seconds)) {
             return seconds > 0 ? Timestamps.INFINITY : Timestamps.MINUS_INFINITY;
@@ -62,13 +61,10 @@ final class TimeConstructors {
                         (seconds - (Julian.EPOCH - Julian.UNIX_EPOCH) * DAY_SECONDS)
                                 * Timestamps.SECOND);
         if (Math.abs(micros) >= Long.MAX_VALUE || !Timestamps.isValid((long) micros)) {
-            throw overflow("timestamp out of range: \"" + FloatFormat.format(seconds) + "\"");
+            throw SqlErrors.datetimeOverflow(
+                    "timestamp out of range: \"" + FloatFormat.format(seconds) + "\"");
         }
         return (long) micros;
-    }
-
-    private static SqlException overflow(String message) {
-        return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, message);
     }
 
     /// Returns the date as days since 2000-01-01. A negative year means BC.
@@ -82,10 +78,10 @@ final class TimeConstructors {
                         && day <= Julian.daysOfMonth(counted, month);
         var shown = isDate && Julian.isValid(counted, month) ? "" : dashed(counted, month, day);
         if (!isDate) {
-            throw overflow("date field value out of range: " + shown);
+            throw SqlErrors.datetimeOverflow("date field value out of range: " + shown);
         }
         if (!shown.isEmpty()) {
-            throw overflow("date out of range: " + shown);
+            throw SqlErrors.datetimeOverflow("date out of range: " + shown);
         }
         return (long) Julian.day(counted, month, day) - Julian.EPOCH;
     }
@@ -110,7 +106,7 @@ final class TimeConstructors {
         long time = hour * Timestamps.HOUR + minute * Timestamps.MINUTE + (long) micros;
         if (!isTime || time > Timestamps.DAY) {
             var seconds = FloatFormat.format(second);
-            throw overflow(
+            throw SqlErrors.datetimeOverflow(
                     "time field value out of range: "
                             + hour
                             + ":"
@@ -129,8 +125,7 @@ final class TimeConstructors {
 
     private static Zone named(String name) {
         if (!name.isEmpty() && Character.isDigit(name.charAt(0))) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                             "invalid input syntax for type numeric time zone: \"" + name + "\"")
                     .withHint("Numeric time zones must have \"-\" or \"+\" as first character.");
         }

@@ -4,8 +4,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.interval;
 import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
@@ -29,7 +28,7 @@ final class TimeSeries implements Iterator<@Nullable Object> {
     private TimeSeries(long first, long last, Interval step, @Nullable Zone zone) {
         int direction = Types.get(Oids.INTERVAL).codec().compare(step, ZERO);
         if (direction == 0) {
-            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "step size cannot equal zero");
+            throw SqlErrors.invalidParameter("step size cannot equal zero");
         }
         this.next = first;
         this.last = last;

@@ -5,8 +5,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.interval;
 import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Zone;
@@ -137,11 +136,10 @@ final class TimeTruncation {
             return timestamp;
         }
         if (!Timestamps.isFinite(origin)) {
-            throw overflow("origin out of range");
+            throw SqlErrors.datetimeOverflow("origin out of range");
         }
         if (stride.months() != 0) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "timestamps cannot be binned into intervals containing months or years");
         }
         long size = stride.days() * Timestamps.DAY + stride.micros();
@@ -150,7 +148,7 @@ final class TimeTruncation {
             throw IntervalArithmetic.outOfRange();
         }
         if (size <= 0) {
-            throw overflow("stride must be greater than zero");
+            throw SqlErrors.datetimeOverflow("stride must be greater than zero");
         }
         long distance = timestamp - origin;
         if (((timestamp ^ origin) & (timestamp ^ distance)) < 0) {
@@ -161,9 +159,5 @@ final class TimeTruncation {
             throw Timestamps.outOfRange();
         }
         return result;
-    }
-
-    private static SqlException overflow(String message) {
-        return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, message);
     }
 }

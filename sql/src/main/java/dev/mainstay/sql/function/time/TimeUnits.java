@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.time;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.time.DateTimeKeywords;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import java.util.Locale;
@@ -42,14 +42,12 @@ final class TimeUnits {
     }
 
     private static SqlException unknown(String name, String type) {
-        return new SqlException(
-                SqlState.INVALID_PARAMETER_VALUE,
+        return SqlErrors.invalidParameter(
                 "unit \"" + name.toLowerCase(Locale.ROOT) + "\" not recognized for type " + type);
     }
 
     static SqlException unsupported(String name, String type) {
-        return new SqlException(
-                SqlState.FEATURE_NOT_SUPPORTED,
+        return SqlErrors.notSupported(
                 "unit \"" + name.toLowerCase(Locale.ROOT) + "\" not supported for type " + type);
     }
 

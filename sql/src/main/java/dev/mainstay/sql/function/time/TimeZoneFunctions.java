@@ -6,8 +6,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.now;
 import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Interval;
@@ -73,8 +72,7 @@ final class TimeZoneFunctions {
         }
         var zone = Zones.find(name);
         if (zone == null) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE, "time zone \"" + name + "\" not recognized");
+            throw SqlErrors.invalidParameter("time zone \"" + name + "\" not recognized");
         }
         return zone;
     }
@@ -110,8 +108,7 @@ final class TimeZoneFunctions {
     private static Zone fixed(Interval offset) {
         if (offset.months() != 0 || offset.days() != 0) {
             var text = Types.get(Oids.INTERVAL).codec().format(offset, Formats.DEFAULT);
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "interval time zone \"" + text + "\" must not include months or days");
         }
         return Zone.fixed("", (int) (offset.micros() / Timestamps.SECOND), "");

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.plan.explain;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,8 +40,7 @@ public record ExplainOptions(Map<String, Boolean> flags, Format format) {
             return new ExplainOptions(flags, format(value));
         }
         if (!FLAGS.contains(name)) {
-            throw new SqlException(
-                    SqlState.SYNTAX_ERROR, "unrecognized EXPLAIN option \"" + name + "\"");
+            throw SqlErrors.syntax("unrecognized EXPLAIN option \"" + name + "\"");
         }
         var more = new HashMap<>(flags);
         more.put(name, isOn(name, value));
@@ -52,8 +51,7 @@ public record ExplainOptions(Map<String, Boolean> flags, Format format) {
     public void check() {
         for (var name : List.of("wal", "timing")) {
             if (flags.getOrDefault(name, false) && !isAnalyze()) {
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
+                throw SqlErrors.invalidParameter(
                         "EXPLAIN option " + name.toUpperCase(Locale.ROOT) + " requires ANALYZE");
             }
         }
@@ -95,23 +93,20 @@ public record ExplainOptions(Map<String, Boolean> flags, Format format) {
         return switch (value == null ? "on" : value.toLowerCase(Locale.ROOT)) {
             case "on", "true", "1" -> true;
             case "off", "false", "0" -> false;
-            default ->
-                    throw new SqlException(
-                            SqlState.SYNTAX_ERROR, name + " requires a Boolean value");
+            default -> throw StatementErrors.needsBoolean(name);
         };
     }
 
     private static Format format(@Nullable String value) {
         if (value == null) {
-            throw new SqlException(SqlState.SYNTAX_ERROR, "format requires a parameter");
+            throw SqlErrors.syntax("format requires a parameter");
         }
         for (var format : Format.values()) {
             if (format.name().toLowerCase(Locale.ROOT).equals(value)) {
                 return format;
             }
         }
-        throw new SqlException(
-                SqlState.INVALID_PARAMETER_VALUE,
+        throw SqlErrors.invalidParameter(
                 "unrecognized value for EXPLAIN option \"format\": \"" + value + "\"");
     }
 }

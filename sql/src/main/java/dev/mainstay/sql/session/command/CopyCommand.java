@@ -15,8 +15,9 @@ import dev.mainstay.sql.copy.CopyColumn;
 import dev.mainstay.sql.copy.CopyOptions;
 import dev.mainstay.sql.copy.CopyReader;
 import dev.mainstay.sql.copy.CopyWriter;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.kind.TypeKind;
@@ -100,8 +101,7 @@ final class CopyCommand {
             throw new IllegalArgumentException("COPY of nothing");
         }
         if (query instanceof SelectStmt select && select.into() != null) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "COPY (SELECT INTO) is not supported");
+            throw SqlErrors.notSupported("COPY (SELECT INTO) is not supported");
         }
         return query;
     }
@@ -118,31 +118,18 @@ final class CopyCommand {
             return columns;
         }
         for (var name : statement.attlist()) {
-            var column = column(table, name);
+            var column = table.requireColumn(name);
             if (column.isGenerated()) {
-                throw new SqlException(
-                                SqlState.INVALID_COLUMN_REFERENCE,
+                throw SqlErrors.invalidColumnReference(
                                 "column \"" + name + "\" is a generated column")
                         .withDetail("Generated columns cannot be used in COPY.");
             }
             if (columns.contains(column)) {
-                throw new SqlException(
-                        SqlState.DUPLICATE_COLUMN,
-                        "column \"" + name + "\" specified more than once");
+                throw ObjectErrors.repeatedColumn(name);
             }
             columns.add(column);
         }
         return columns;
-    }
-
-    private static Column column(Relation table, String name) {
-        var column = table.column(name);
-        if (column == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
-                    "column \"" + name + "\" of relation \"" + table.name() + "\" does not exist");
-        }
-        return column;
     }
 
     private static void checkForced(CopyOptions options, Relation table, List<Column> columns) {
@@ -157,9 +144,8 @@ final class CopyCommand {
     private static void checkForced(
             String option, List<String> names, Relation table, List<Column> columns) {
         for (var name : names) {
-            if (!columns.contains(column(table, name))) {
-                throw new SqlException(
-                        SqlState.INVALID_COLUMN_REFERENCE,
+            if (!columns.contains(table.requireColumn(name))) {
+                throw SqlErrors.invalidColumnReference(
                         option + " column \"" + name + "\" not referenced by COPY");
             }
         }
@@ -208,12 +194,7 @@ final class CopyCommand {
     }
 
     private PgType type(int oid) {
-        var type = context.view().type(oid);
-        if (type == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
-        }
-        return type;
+        return context.view().requireType(oid);
     }
 
     private static void checkTarget(Relation table) {
@@ -264,7 +245,7 @@ final class CopyCommand {
     }
 
     private static SqlException wrongKind(String message, Relation table) {
-        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message + " \"" + table.name() + "\"");
+        return SqlErrors.wrongObjectType(message + " \"" + table.name() + "\"");
     }
 
     /// Builds `SELECT columns FROM ONLY table`.
@@ -295,8 +276,7 @@ final class CopyCommand {
         var work = context.work();
         var prepared = context.engine().prepare(source, List.of(), work);
         if (!prepared.returnsRows()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED, "COPY query must have a RETURNING clause");
+            throw SqlErrors.notSupported("COPY query must have a RETURNING clause");
         }
         if (!prepared.isReadOnly()) {
             context.modes.checkWritable(CommandTag.of(query));

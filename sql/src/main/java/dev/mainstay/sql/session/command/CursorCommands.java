@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.ClosePortalStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
 import dev.mainstay.sql.ast.SessionStmt.FetchStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.CommandTag;
@@ -48,8 +49,7 @@ final class CursorCommands {
         var query = query(statement, compiled);
         // PL/pgSQL may open a cursor for such a query, but a client may not declare one.
         if (!context.isInside() && !query.isQuery()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "DECLARE CURSOR must not contain data-modifying statements in WITH");
         }
         var isScroll = statement.isScroll() ? Boolean.TRUE : statement.isNoScroll() ? false : null;
@@ -95,15 +95,12 @@ final class CursorCommands {
         }
         var tag = CommandTag.of(query).substring("SELECT ".length());
         if (statement.isHold()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "DECLARE CURSOR WITH HOLD ... " + tag + " is not supported")
                     .withDetail("Holdable cursors must be READ ONLY.");
         }
         if (statement.isScroll()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "DECLARE SCROLL CURSOR ... " + tag + " is not supported")
+            throw SqlErrors.notSupported("DECLARE SCROLL CURSOR ... " + tag + " is not supported")
                     .withDetail("Scrollable cursors must be READ ONLY.");
         }
         if (statement.isInsensitive()) {

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
@@ -52,9 +53,7 @@ final class LockCommand {
         var relation = context.engine().relation(name, context.work());
         while (true) {
             if (!isLockable(relation)) {
-                throw new SqlException(
-                                SqlState.WRONG_OBJECT_TYPE,
-                                "cannot lock relation \"" + relation.name() + "\"")
+                throw SqlErrors.wrongObjectType("cannot lock relation \"" + relation.name() + "\"")
                         .withDetail(
                                 "This operation is not supported for %s."
                                         .formatted(kinds(relation)));

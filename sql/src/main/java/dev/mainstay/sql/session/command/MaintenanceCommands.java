@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.SessionStmt.ConstraintsSetStmt;
 import dev.mainstay.sql.ast.SessionStmt.DiscardMode;
 import dev.mainstay.sql.ast.SessionStmt.DiscardStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.CommandTag;
@@ -97,8 +98,7 @@ final class MaintenanceCommands {
                     if (relation.namespace() == namespace
                             && constraint.name().equals(name.relname())) {
                         if (!constraint.isDeferrable()) {
-                            throw new SqlException(
-                                    SqlState.WRONG_OBJECT_TYPE,
+                            throw SqlErrors.wrongObjectType(
                                     "constraint \"" + name.relname() + "\" is not deferrable");
                         }
                         found.add(constraint.oid());
@@ -122,15 +122,13 @@ final class MaintenanceCommands {
                 return found;
             }
         }
-        throw new SqlException(
-                SqlState.UNDEFINED_OBJECT, "constraint \"" + name.relname() + "\" does not exist");
+        throw SqlErrors.undefinedObject("constraint \"" + name.relname() + "\" does not exist");
     }
 
     /// CHECKPOINT only checks the privilege, since every commit is already durable.
     RunningStatement checkpoint() {
         if (!context.identity.isMemberOf(CHECKPOINT)) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                     "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
         }
         return RunningStatement.done("CHECKPOINT");
@@ -139,9 +137,7 @@ final class MaintenanceCommands {
     /// LOAD loads nothing: there are no libraries, and PL/pgSQL is built in.
     RunningStatement load(String library) {
         if (!context.identity.isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "access to library \"" + library + "\" is not allowed");
+            throw SqlErrors.denied("access to library \"" + library + "\" is not allowed");
         }
         if (!library.equals("plpgsql") && !library.equals("$libdir/plpgsql")) {
             context.warn(SqlState.WARNING, "LOAD has no effect: \"" + library + "\" is not loaded");

@@ -6,8 +6,7 @@ import dev.mainstay.sql.ast.SessionStmt.DeallocateStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExecuteStmt;
 import dev.mainstay.sql.ast.SessionStmt.PrepareStmt;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.session.CommandTag;
 import dev.mainstay.sql.session.CompiledStatement;
 import dev.mainstay.sql.session.RunningStatement;
@@ -76,8 +75,7 @@ final class PreparedCommands {
         named.countRun(context.settings);
         var types = named.compiled.parameterTypes();
         if (types.size() != statement.params().size()) {
-            throw new SqlException(
-                            SqlState.SYNTAX_ERROR,
+            throw SqlErrors.syntax(
                             "wrong number of parameters for prepared statement \""
                                     + statement.name()
                                     + "\"")

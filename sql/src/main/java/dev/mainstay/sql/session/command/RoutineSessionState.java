@@ -3,8 +3,7 @@ package dev.mainstay.sql.session.command;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.routine.RoutineExecutor.CallEnvironment;
@@ -51,7 +50,7 @@ final class RoutineSessionState implements CallEnvironment {
     public <T extends @Nullable Object> T within(Callee callee, Inner<T> code) {
         var routine = callee.body();
         if (depth >= DEEPEST) {
-            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+            throw StatementErrors.tooDeep()
                     .withDetail("Functions may call each other " + DEEPEST + " deep.");
         }
         depth++;

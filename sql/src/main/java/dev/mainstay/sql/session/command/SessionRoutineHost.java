@@ -3,6 +3,7 @@ package dev.mainstay.sql.session.command;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -129,13 +130,9 @@ final class SessionRoutineHost implements RoutineHost {
     private static void check(RawStmt statement) {
         switch (statement.stmt()) {
             case SessionStmt.TransactionStmt _ ->
-                    throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "unsupported transaction command in PL/pgSQL");
+                    throw SqlErrors.notSupported("unsupported transaction command in PL/pgSQL");
             case SessionStmt.CopyStmt _ ->
-                    throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cannot COPY to/from client in PL/pgSQL");
+                    throw SqlErrors.notSupported("cannot COPY to/from client in PL/pgSQL");
             default -> {}
         }
     }
@@ -246,8 +243,7 @@ final class SessionRoutineHost implements RoutineHost {
     private void checkMayWrite(CompiledStatement compiled) {
         var plan = compiled.prepared();
         if (plan != null && context.isViewFixed() && !plan.isReadOnly()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     CommandTag.of(compiled.source().statement())
                             + " is not allowed in a non-volatile function");
         }

@@ -6,7 +6,8 @@ import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.Expression.TypeCast;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.ast.SessionStmt.VariableShowStmt;
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.CommandTag;
 import dev.mainstay.sql.session.RunningStatement;
@@ -49,9 +50,7 @@ final class SettingCommands {
             }
             var value = context.settingHooks.show(show.name());
             if (value == null) {
-                throw new SqlException(
-                        SqlState.UNDEFINED_OBJECT,
-                        "unrecognized configuration parameter \"" + show.name() + "\"");
+                throw ObjectErrors.noSetting(show.name());
             }
             rows.add(new @Nullable Object[] {value});
         }
@@ -88,8 +87,7 @@ final class SettingCommands {
                         case TypeCast(AConst(Constant value, _), _, _) ->
                                 "INTERVAL '" + value.text() + "'";
                         default ->
-                                throw new SqlException(
-                                        SqlState.INVALID_PARAMETER_VALUE,
+                                throw SqlErrors.invalidParameter(
                                         "invalid value for parameter \"" + name + "\"");
                     });
         }

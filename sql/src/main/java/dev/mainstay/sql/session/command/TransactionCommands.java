@@ -2,6 +2,7 @@ package dev.mainstay.sql.session.command;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.CommandTag;
@@ -48,8 +49,7 @@ final class TransactionCommands {
             case PREPARE -> prepare(statement);
             case COMMIT_PREPARED, ROLLBACK_PREPARED -> {
                 context.checkAlone(CommandTag.of(statement));
-                throw new SqlException(
-                        SqlState.UNDEFINED_OBJECT,
+                throw SqlErrors.undefinedObject(
                         "prepared transaction with identifier \""
                                 + statement.gid()
                                 + "\" does not exist");
@@ -121,9 +121,7 @@ final class TransactionCommands {
             return RunningStatement.done("ROLLBACK");
         }
         context.rollback();
-        throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                        "prepared transactions are disabled")
+        throw SqlErrors.wrongState("prepared transactions are disabled")
                 .withHint("Set max_prepared_transactions to a nonzero value.");
     }
 

@@ -2,8 +2,10 @@ package dev.mainstay.sql.session.command;
 
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.UtilityColumns;
@@ -47,8 +49,7 @@ final class WaitCommand {
         var options = options(statement.options());
         boolean isFixed = !context.modes.current().isolation().equals("read committed");
         if (isFixed && context.block.begun() != null) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "WAIT FOR must be called without an active or registered snapshot")
                     .withDetail(
                             "WAIT FOR cannot be executed from a function or procedure, nor within a"
@@ -68,17 +69,14 @@ final class WaitCommand {
         for (var option : given) {
             var text = option.text();
             if (!seen.add(option.defname())) {
-                throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options")
-                        .at(option.location() + 1);
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
             }
             switch (option.defname()) {
                 case "mode" -> mode = mode(option);
                 case "timeout" -> timeout = timeout(text == null ? "" : text);
                 case "no_throw" -> isThrowing = "false".equals(text) || "off".equals(text);
                 default ->
-                        throw new SqlException(
-                                        SqlState.SYNTAX_ERROR,
-                                        "option \"" + option.defname() + "\" not recognized")
+                        throw SqlErrors.syntax("option \"" + option.defname() + "\" not recognized")
                                 .at(option.location() + 1);
             }
         }
@@ -91,8 +89,7 @@ final class WaitCommand {
             case "standby_replay", "standby_write", "standby_flush", PRIMARY ->
                     text.toLowerCase(Locale.ROOT);
             default ->
-                    throw new SqlException(
-                                    SqlState.INVALID_PARAMETER_VALUE,
+                    throw SqlErrors.invalidParameter(
                                     "unrecognized value for WAIT option \"mode\": \"" + text + "\"")
                             .at(option.location() + 1);
         };
@@ -102,8 +99,7 @@ final class WaitCommand {
         try {
             return SettingRules.millis("timeout", text);
         } catch (SqlException e) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     text.startsWith("-")
                             ? "timeout cannot be negative"
                             : "invalid timeout value: \"" + text + "\"");
@@ -113,8 +109,7 @@ final class WaitCommand {
     private String await(long target, Options options) {
         boolean isForPrimary = options.mode.equals(PRIMARY);
         if (isForPrimary && context.role.isStandby()) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is in progress")
+            throw SqlErrors.wrongState("recovery is in progress")
                     .withHint(
                             "Waiting for primary_flush can only be done on a primary server. Use"
                                     + " standby_flush mode on a standby server.");
@@ -147,8 +142,7 @@ final class WaitCommand {
         if (!options.isThrowing) {
             return "not in recovery";
         }
-        throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is not in progress")
+        throw SqlErrors.wrongState("recovery is not in progress")
                 .withHint(
                         "Waiting for the %s LSN can only be executed during recovery."
                                 .formatted(options.mode));

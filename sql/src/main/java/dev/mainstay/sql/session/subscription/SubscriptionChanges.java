@@ -5,8 +5,7 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.StatementSource;
@@ -110,8 +109,7 @@ final class SubscriptionChanges {
                     return table;
                 }
             } else if (isNewest) {
-                throw new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                throw SqlErrors.wrongState(
                         "logical replication target relation \"%s.%s\" does not exist"
                                 .formatted(schema, name));
             }

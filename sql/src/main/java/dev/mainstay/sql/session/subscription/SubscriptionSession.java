@@ -3,8 +3,9 @@ package dev.mainstay.sql.session.subscription;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.service.Publishers;
 import dev.mainstay.sql.session.ConnectionSlots;
 import dev.mainstay.sql.session.Login;
@@ -135,8 +136,7 @@ public final class SubscriptionSession implements AutoCloseable {
             });
             systemId = actualId;
         } else if (!systemId.equals(actualId)) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            throw SqlErrors.wrongState(
                             "the publisher has the system identifier %s, but the subscription follows %s"
                                     .formatted(actualId, systemId))
                     .withHint(
@@ -277,9 +277,7 @@ public final class SubscriptionSession implements AutoCloseable {
 
     private void open() {
         if (context.node.transactions().store().isStandby()) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
-                    "could not serialize access because another node leads now");
+            throw StatementErrors.leaderChanged();
         }
         session.activity.run("");
         context.block.start(context.env.statementMicros());
@@ -317,8 +315,7 @@ public final class SubscriptionSession implements AutoCloseable {
     }
 
     private SqlException altered() {
-        return new SqlException(
-                SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                 "could not serialize access due to a concurrent change of " + subscription);
     }
 

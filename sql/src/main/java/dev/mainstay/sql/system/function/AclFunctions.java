@@ -6,8 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.AclKind;
@@ -42,8 +41,7 @@ final class AclFunctions {
                         .findFirst()
                         .orElse(null);
         if (type == null) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR, "unrecognized object type abbreviation: " + kind);
+            throw SqlErrors.internal("unrecognized object type abbreviation: " + kind);
         }
         var catalog = call.env().catalog();
         var texts =
@@ -78,7 +76,7 @@ final class AclFunctions {
         int slash = item.lastIndexOf('/');
         int equals = item.lastIndexOf('=', slash);
         if (slash < 0 || equals < 0) {
-            throw new SqlException(SqlState.INVALID_TEXT_REPRESENTATION, "missing \"=\" sign");
+            throw SqlErrors.invalidText("missing \"=\" sign");
         }
         var privileges = new StringBuilder();
         var options = new StringBuilder();
@@ -104,12 +102,7 @@ final class AclFunctions {
                 name.startsWith("\"")
                         ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
                         : name;
-        var role = catalog.role(plain);
-        if (role == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "role \"" + plain + "\" does not exist");
-        }
-        return role.oid();
+        return catalog.requireRole(plain).oid();
     }
 
     private static Object make(CallSite call, @Nullable Object[] a) {
@@ -120,8 +113,7 @@ final class AclFunctions {
                 letters.append(privilege.letter());
             } else if (!name.strip().equalsIgnoreCase("RULE")) {
                 // PostgreSQL 15 still accepts the obsolete RULE, and ignores it.
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
+                throw SqlErrors.invalidParameter(
                         "unrecognized privilege type: \"" + name.strip() + "\"");
             }
         }

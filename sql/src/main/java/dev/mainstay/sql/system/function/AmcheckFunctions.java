@@ -5,8 +5,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -40,12 +39,9 @@ final class AmcheckFunctions {
         if (table == null) {
             var relation = catalog.relation(oid);
             throw relation == null
-                    ? new SqlException(
-                            SqlState.INTERNAL_ERROR,
+                    ? SqlErrors.internal(
                             "could not open relation with OID " + Integer.toUnsignedString(oid))
-                    : new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE,
-                            "\"" + relation.name() + "\" is not an index");
+                    : SqlErrors.wrongObjectType("\"" + relation.name() + "\" is not an index");
         }
         boolean isComplete = arguments.length > 1 && Objects.equals(arguments[1], true);
         for (var leaf : InheritanceTree.leaves(catalog, table)) {
@@ -55,9 +51,7 @@ final class AmcheckFunctions {
                                     ? InheritanceTree.ownPart(catalog, leaf, oid)
                                     : oid);
             // The system catalogs are computed, and have no entries.
-            if (index != null
-                    && leaf.isPopulated()
-                    && Integer.compareUnsigned(leaf.oid(), CatalogKeys.FIRST_OID) >= 0) {
+            if (index != null && leaf.isPopulated() && CatalogKeys.isUserDefined(leaf.oid())) {
                 check(call.env(), leaf, index, isComplete, locksWriters);
             }
         }
@@ -67,9 +61,7 @@ final class AmcheckFunctions {
     private static void check(
             Env env, Relation table, Index index, boolean isComplete, boolean locksWriters) {
         if (!index.isValid()) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            "cannot check index \"" + index.name() + "\"")
+            throw SqlErrors.notSupported("cannot check index \"" + index.name() + "\"")
                     .withDetail("Index is not valid.");
         }
         var transaction = env.session().current().transaction();
@@ -103,8 +95,7 @@ final class AmcheckFunctions {
                                 RolePrivileges.restrictedFunction(oid, catalog),
                                 AclPrivilege.EXECUTE,
                                 false)) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + name);
+            throw SqlErrors.denied("permission denied for function " + name);
         }
     }
 }

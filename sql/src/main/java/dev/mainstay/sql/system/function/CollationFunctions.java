@@ -2,8 +2,8 @@ package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.StrictArguments;
@@ -30,8 +30,7 @@ final class CollationFunctions {
                         (call, a) -> {
                             var database = call.env().catalog().database(oid(a));
                             if (database == null) {
-                                throw new SqlException(
-                                        SqlState.UNDEFINED_OBJECT,
+                                throw SqlErrors.undefinedObject(
                                         "database with OID " + a + " does not exist");
                             }
                             return database.refreshed().collatorVersion();
@@ -55,9 +54,7 @@ final class CollationFunctions {
         var catalog = call.env().catalog();
         var type = call.argumentType(0);
         if (type.oid() != Oids.UNKNOWN && CollationCatalog.of(catalog).ofType(type.oid()) == 0) {
-            throw new SqlException(
-                    SqlState.DATATYPE_MISMATCH,
-                    "collations are not supported by type " + TypeNames.format(type));
+            throw ObjectErrors.notCollatable(TypeNames.format(type));
         }
         return call.collation() == 0 ? null : CollationCatalog.of(catalog).name(call.collation());
     }

@@ -1,8 +1,7 @@
 package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.IndexMethod;
@@ -118,19 +117,16 @@ final class IndexMethodFunctions {
     private static int maintain(
             CallSite call, @Nullable Object id, IndexMethod method, long block) {
         if (block < 0 || block > LAST_BLOCK) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "block number out of range: " + block);
+            throw SqlErrors.numberOutOfRange("block number out of range: " + block);
         }
         var index = index(call, id);
         if (index == null) {
             var relation = call.env().catalog().relation(oid(id));
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "\"%s\" is not an index".formatted(relation == null ? id : relation.name()));
         }
         if (IndexMethod.of(index.method()) != method) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "\"%s\" is not a %s index".formatted(index.name(), method));
         }
         return 0;

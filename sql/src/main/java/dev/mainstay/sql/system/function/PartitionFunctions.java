@@ -7,8 +7,7 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PartitionKey;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.PartitionHash;
@@ -140,10 +139,6 @@ final class PartitionFunctions {
         return rows;
     }
 
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
-    }
-
     private static Object satisfiesHash(CallSite call, @Nullable Object[] arguments) {
         if (!(arguments[0] instanceof Long oid
                 && arguments[1] instanceof Integer modulus
@@ -151,24 +146,26 @@ final class PartitionFunctions {
             return false;
         }
         if (modulus <= 0) {
-            throw invalid("modulus for hash partition must be an integer value greater than zero");
+            throw SqlErrors.invalidParameter(
+                    "modulus for hash partition must be an integer value greater than zero");
         }
         if (remainder < 0) {
-            throw invalid(
+            throw SqlErrors.invalidParameter(
                     "remainder for hash partition must be an integer value greater than or equal to"
                             + " zero");
         }
         if (remainder >= modulus) {
-            throw invalid("remainder for hash partition must be less than modulus");
+            throw SqlErrors.invalidParameter(
+                    "remainder for hash partition must be less than modulus");
         }
         var table = call.env().catalog().relation(oid.intValue());
         if (table == null) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR, "could not open relation with OID " + oid);
+            throw SqlErrors.internal("could not open relation with OID " + oid);
         }
         var key = table.inheritance().key();
         if (key == null || key.strategy() != PartitionKey.Strategy.HASH) {
-            throw invalid("\"" + table.name() + "\" is not a hash partitioned table");
+            throw SqlErrors.invalidParameter(
+                    "\"" + table.name() + "\" is not a hash partitioned table");
         }
         var types = new KeyOrder(key, call.env().catalog()).types();
         var array = call.isVariadic() ? (PgArray) arguments[FIXED_ARGUMENTS] : null;
@@ -177,7 +174,7 @@ final class PartitionFunctions {
                         ? array.elements()
                         : Arrays.copyOfRange(arguments, FIXED_ARGUMENTS, arguments.length);
         if (values.length != types.size()) {
-            throw invalid(
+            throw SqlErrors.invalidParameter(
                     "number of partitioning columns (%d) does not match number of partition keys provided (%d)"
                             .formatted(types.size(), values.length));
         }
@@ -189,7 +186,7 @@ final class PartitionFunctions {
                     && given.oid() != key.parts().get(i).type()
                     && !(given.oid() == Oids.TEXT && wanted.oid() == Oids.VARCHAR)
                     && !(given.oid() == Oids.VARCHAR && wanted.oid() == Oids.TEXT)) {
-                throw invalid(
+                throw SqlErrors.invalidParameter(
                         "column %d of the partition key has type %s, but supplied value is of type %s"
                                 .formatted(
                                         i + 1, TypeNames.format(wanted), TypeNames.format(given)));

@@ -10,8 +10,8 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.AclKind;
@@ -108,7 +108,7 @@ final class PrivilegeFunctions {
         if (name instanceof Long) {
             return RolePrivileges.unknownRole(oid(name));
         }
-        throw new SqlException(SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
+        throw ObjectErrors.noRole(String.valueOf(name));
     }
 
     static @Nullable Relation relation(CallSite call, @Nullable Object table) {
@@ -131,8 +131,7 @@ final class PrivilegeFunctions {
                         ? catalog.namespace(oid(schema))
                         : catalog.namespace(String.valueOf(schema));
         if (found == null && !(schema instanceof Long)) {
-            throw new SqlException(
-                    SqlState.INVALID_SCHEMA_NAME, "schema \"" + schema + "\" does not exist");
+            throw ObjectErrors.noSchema(String.valueOf(schema));
         }
         return found == null ? null : RolePrivileges.schema(found);
     }
@@ -225,8 +224,7 @@ final class PrivilegeFunctions {
                     AclPrivilege.named(
                             withOption ? name.substring(0, name.length() - OPTION.length()) : name);
             if (privilege == null || !privilege.isIn(Privileges.all(kind))) {
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
+                throw SqlErrors.invalidParameter(
                         "unrecognized privilege type: \"" + text.strip() + "\"");
             }
             return new Wanted(privilege, withOption);
@@ -252,13 +250,7 @@ final class PrivilegeFunctions {
                 return null;
             }
         } else {
-            var found = relation.column(String.valueOf(column));
-            if (found == null) {
-                throw new SqlException(
-                        SqlState.UNDEFINED_COLUMN,
-                        "column \"%s\" of relation \"%s\" does not exist"
-                                .formatted(column, relation.name()));
-            }
+            var found = relation.requireColumn(String.valueOf(column));
             number = found.number();
         }
         var whole = has(call, role, RolePrivileges.table(relation, 0), AclKind.COLUMN, privileges);
@@ -310,8 +302,7 @@ final class PrivilegeFunctions {
                                 "USAGE WITH ADMIN OPTION" ->
                                 rights.isAdminOf(wanted);
                         default ->
-                                throw new SqlException(
-                                        SqlState.INVALID_PARAMETER_VALUE,
+                                throw SqlErrors.invalidParameter(
                                         "unrecognized privilege type: \"" + part.strip() + "\"");
                     };
             if (has) {

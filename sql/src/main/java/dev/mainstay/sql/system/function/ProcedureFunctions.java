@@ -3,8 +3,7 @@ package dev.mainstay.sql.system.function;
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Procedure;
@@ -148,8 +147,7 @@ final class ProcedureFunctions {
             return null;
         }
         if (procedure.kind() == RoutineKind.AGGREGATE) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE,
+            throw SqlErrors.wrongObjectType(
                     "\"" + procedure.name() + "\" is an aggregate function");
         }
         var routine = catalog.routine(procedure.oid());

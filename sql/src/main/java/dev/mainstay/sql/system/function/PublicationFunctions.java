@@ -6,8 +6,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -49,11 +48,9 @@ final class PublicationFunctions {
             var indexed = catalog.tableOfIndex(oid);
             var index = indexed == null ? null : indexed.index(oid);
             throw index == null
-                    ? new SqlException(
-                            SqlState.INTERNAL_ERROR,
+                    ? SqlErrors.internal(
                             "could not open relation with OID " + Integer.toUnsignedString(oid))
-                    : new SqlException(
-                            SqlState.WRONG_OBJECT_TYPE, "\"" + index.name() + "\" is an index");
+                    : SqlErrors.wrongObjectType("\"" + index.name() + "\" is an index");
         }
         var index = ReplicaIdentity.indexOf(table);
         return index == null ? null : Integer.toUnsignedLong(index.oid());

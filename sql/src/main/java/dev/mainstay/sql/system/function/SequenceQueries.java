@@ -4,8 +4,8 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.Sequences;
@@ -35,12 +35,10 @@ final class SequenceQueries {
     private static Relation sequence(CallSite call, @Nullable Object id, String privileges) {
         var relation = call.env().catalog().relation(oid(id));
         if (relation == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_TABLE, "could not open relation with OID " + id);
+            throw SqlErrors.undefinedTable("could not open relation with OID " + id);
         }
         if (relation.sequence() == null) {
-            throw new SqlException(
-                    SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a sequence");
+            throw SqlErrors.wrongObjectType("\"" + relation.name() + "\" is not a sequence");
         }
         AccessControl.checkAny(
                 call.env().catalog(),
@@ -77,10 +75,9 @@ final class SequenceQueries {
         var relation = catalog.relation((int) oid);
         var found = relation == null ? null : relation.column(String.valueOf(column));
         if (relation == null || found == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_COLUMN,
-                    "column \"%s\" of relation \"%s\" does not exist"
-                            .formatted(column, relation == null ? table : relation.name()));
+            throw ObjectErrors.noColumn(
+                    String.valueOf(column),
+                    relation == null ? String.valueOf(table) : relation.name());
         }
         for (var other : catalog.relationsMentioning(relation.oid())) {
             var sequence = other.sequence();

@@ -5,8 +5,8 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.AclPrivilege;
@@ -100,9 +100,7 @@ final class SizeFunctions {
                 && (role == null
                         || !new RolePrivileges(catalog, role)
                                 .has(target, AclPrivilege.CONNECT, false))) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied for database " + database.name());
+            throw SqlErrors.denied("permission denied for database " + database.name());
         }
         return size(call, database);
     }
@@ -111,10 +109,7 @@ final class SizeFunctions {
         return switch (String.valueOf(name)) {
             case "pg_default" -> tablespace(call, DEFAULT_TABLESPACE);
             case "pg_global" -> tablespace(call, GLOBAL_TABLESPACE);
-            default ->
-                    throw new SqlException(
-                            SqlState.UNDEFINED_OBJECT,
-                            "tablespace \"" + name + "\" does not exist");
+            default -> throw ObjectErrors.noTablespace(String.valueOf(name));
         };
     }
 

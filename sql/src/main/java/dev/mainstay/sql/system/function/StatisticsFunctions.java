@@ -4,8 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -271,8 +270,7 @@ final class StatisticsFunctions {
     /// Resets this node's counters of one relation or, with 0, of the current database.
     private static Object reset(CallSite call, String function, int relation) {
         if (!call.env().session().identity().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
+            throw SqlErrors.denied("permission denied for function " + function);
         }
         var activity = call.env().engine().activity();
         if (relation != 0) {

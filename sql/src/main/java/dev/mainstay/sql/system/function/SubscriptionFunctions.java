@@ -1,6 +1,7 @@
 package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.catalog.Subscription;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -21,8 +22,7 @@ final class SubscriptionFunctions {
     private static Object resetErrors(CallSite call, @Nullable Object oid) {
         var env = call.env();
         if (!env.session().identity().isSuperuser()) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
+            throw SqlErrors.denied(
                     "permission denied for function pg_stat_reset_subscription_stats");
         }
         if (env.session().backend().isStandby()

@@ -84,8 +84,7 @@ final class TriggerDefinition {
     private String name(Relation table) {
         var schema = catalog.namespace(table.namespace());
         var name = IdentifierQuoting.quote(table.name());
-        boolean isPlain =
-                isPretty && VisibleNames.isVisible(catalog, table.namespace(), table.name());
+        boolean isPlain = isPretty && catalog.isVisible(table.namespace(), table.name());
         return isPlain || schema == null
                 ? name
                 : IdentifierQuoting.quote(schema.name()) + "." + name;

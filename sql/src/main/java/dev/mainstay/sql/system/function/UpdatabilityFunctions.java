@@ -75,7 +75,7 @@ final class UpdatabilityFunctions {
 
     private static @Nullable Set<Integer> writable(CallSite call, Relation relation) {
         // System views are read-only, and too many to analyze.
-        boolean isUsers = Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) >= 0;
+        boolean isUsers = CatalogKeys.isUserDefined(relation.oid());
         return relation.kind() == RelationKind.VIEW && isUsers
                 ? call.env().engine().storedSql().writableColumns(relation)
                 : null;

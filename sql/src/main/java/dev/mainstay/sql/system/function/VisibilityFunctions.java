@@ -9,7 +9,6 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
-import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,29 +59,20 @@ final class VisibilityFunctions {
         var catalog = call.env().catalog();
         var relation = catalog.relation(oid);
         if (relation != null) {
-            return VisibleNames.isVisible(catalog, relation.namespace(), relation.name());
+            return catalog.isVisible(relation.namespace(), relation.name());
         }
         var table = catalog.tableOfIndex(oid);
         var index = table == null ? null : table.index(oid);
         if (table == null || index == null) {
             return null;
         }
-        return VisibleNames.isVisible(catalog, table.namespace(), index.name());
+        return catalog.isVisible(table.namespace(), index.name());
     }
 
     private static @Nullable Object isTypeVisible(CallSite call, int oid) {
         var catalog = call.env().catalog();
         var type = catalog.type(oid);
-        return type == null ? null : isTypeVisible(catalog, type);
-    }
-
-    private static boolean isTypeVisible(CatalogView catalog, PgType type) {
-        for (int searched : catalog.searchPath()) {
-            if (catalog.type(searched, type.name()) != null) {
-                return searched == type.namespace();
-            }
-        }
-        return false;
+        return type == null ? null : catalog.isVisible(type);
     }
 
     /// A function is not visible if one with the same arguments comes first on the search path.

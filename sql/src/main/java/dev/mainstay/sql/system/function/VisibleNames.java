@@ -19,20 +19,9 @@ final class VisibleNames {
     /// Returns a relation's name, qualified unless the search path finds it.
     static String relation(CatalogView catalog, Relation relation) {
         var name = IdentifierQuoting.quote(relation.name());
-        return isVisible(catalog, relation.namespace(), relation.name())
+        return catalog.isVisible(relation.namespace(), relation.name())
                 ? name
                 : schema(catalog, relation.namespace()) + "." + name;
-    }
-
-    /// Returns whether the search path finds this relation or index by its unqualified name.
-    static boolean isVisible(CatalogView catalog, int namespace, String name) {
-        for (int searched : catalog.searchPath()) {
-            if (catalog.relation(searched, name) != null
-                    || catalog.tableOfIndex(searched, name) != null) {
-                return searched == namespace;
-            }
-        }
-        return false;
     }
 
     static String options(Map<String, String> options) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn.owner;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockTable;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +29,7 @@ final class LeaderRetry {
         }
         long waited = now - beganNanos;
         if (waited > PATIENCE_NANOS) {
-            throw new SqlException(
-                            SqlState.CANNOT_CONNECT_NOW,
-                            "the database system has no leader that can be reached")
+            throw StatementErrors.noLeader()
                     .withDetail("This node cannot ask the leader for locks.");
         }
         LockSupport.parkNanos(RETRY_NANOS + Math.min(waited / 16, 10 * RETRY_NANOS));

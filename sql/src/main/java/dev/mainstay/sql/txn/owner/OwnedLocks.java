@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn.owner;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockRequest;
@@ -269,8 +269,7 @@ public final class OwnedLocks {
     }
 
     public static SqlException lost() {
-        return new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
+        return SqlErrors.serializationFailure(
                         "could not serialize access because the transaction has lost its locks")
                 .withDetail(
                         "The leader has changed or was out of reach, and another session may have"

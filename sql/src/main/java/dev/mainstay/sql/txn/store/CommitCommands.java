@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn.store;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.CommitIntents;
@@ -111,9 +110,7 @@ public final class CommitCommands {
     /// can share an id, and their parts would get mixed.
     private void checkCanBeParted() {
         if (effects.id().high() != 0) {
-            throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
-                            "the transaction changes too much for an idempotency key")
+            throw SqlErrors.limitExceeded("the transaction changes too much for an idempotency key")
                     .withDetail(
                             "With ha.idempotency_key it may write %d kB to tables that existed"
                                             .formatted(PART_BYTES >> 10)

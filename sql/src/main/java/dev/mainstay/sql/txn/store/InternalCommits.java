@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn.store;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -27,10 +28,7 @@ public final class InternalCommits {
             if (e.state() != SqlState.TRANSACTION_RESOLUTION_UNKNOWN) {
                 throw e;
             }
-            throw new SqlException(
-                            SqlState.CANNOT_CONNECT_NOW,
-                            "the database system has no leader that can be reached")
-                    .withDetail(UNKNOWN);
+            throw StatementErrors.noLeader().withDetail(UNKNOWN);
         }
     }
 

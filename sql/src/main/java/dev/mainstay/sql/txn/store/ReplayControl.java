@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn.store;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayDeque;
@@ -142,11 +141,11 @@ public final class ReplayControl {
     /// since it would not see its own commit.
     public void checkIsNewest() {
         if (isPaused()) {
-            throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is paused")
+            throw SqlErrors.wrongState("recovery is paused")
                     .withHint("Temporary tables need pg_wal_replay_resume().");
         }
         if (position() != null) {
-            throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is delayed")
+            throw SqlErrors.wrongState("recovery is delayed")
                     .withHint("Temporary tables need a node without recovery_min_apply_delay.");
         }
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn.store;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
@@ -47,8 +47,7 @@ public interface ReplicatedStore {
 
     /// Returns the error for a cluster whose format does not allow the feature yet.
     static SqlException unavailable(Feature feature) {
-        return new SqlException(
-                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        return SqlErrors.wrongState(
                         feature.description() + " cannot be used until the upgrade is finished")
                 .withDetail("Every member must read format %d.".formatted(feature.format()))
                 .withHint(

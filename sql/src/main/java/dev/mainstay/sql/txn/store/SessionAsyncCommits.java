@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn.store;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -99,9 +99,7 @@ public final class SessionAsyncCommits {
             while (open.get() > 0) {
                 check.run();
                 if (end.hasPassed()) {
-                    throw new SqlException(
-                                    SqlState.CANNOT_CONNECT_NOW,
-                                    "the database system has no leader that can be reached")
+                    throw StatementErrors.noLeader()
                             .withDetail(
                                     "This session has committed with synchronous_commit = off,"
                                             + " and nobody can tell what became of that.");
@@ -125,8 +123,7 @@ public final class SessionAsyncCommits {
     /// its predecessors. Call [#isInFlight] before this method, not after it.
     public void checkNothingLost() {
         if (losses.get() != lossesBefore) {
-            throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
+            throw SqlErrors.serializationFailure(
                             "could not serialize access because an earlier transaction was lost")
                     .withDetail("This session had committed it with synchronous_commit = off.")
                     .withHint("The transaction might succeed if retried.");

@@ -42,9 +42,4 @@ final class JsonCodec implements Codec {
     public int compare(Object a, Object b) {
         return Texts.compare((String) a, (String) b);
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type.json;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -12,9 +13,7 @@ public final class JsonErrors {
     private JsonErrors() {}
 
     static SqlException invalid(String detail) {
-        return new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION, "invalid input syntax for type json")
-                .withDetail(detail);
+        return SqlErrors.invalidText("invalid input syntax for type json").withDetail(detail);
     }
 
     static SqlException zeroCharacter() {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.type.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a JSON text into tokens. [#start], [#end] and [#text] describe the current token.
@@ -85,7 +86,10 @@ final class JsonLexer {
                     case ',' -> mark(Token.COMMA);
                     case ':' -> mark(Token.COLON);
                     case '"' -> string();
-                    default -> c == '-' || isDigit(at) ? number(c == '-' ? at + 1 : at) : word();
+                    default ->
+                            c == '-' || Ascii.isDigitAt(input, at)
+                                    ? number(c == '-' ? at + 1 : at)
+                                    : word();
                 };
         return token;
     }
@@ -97,10 +101,6 @@ final class JsonLexer {
 
     private static boolean isSpace(char c) {
         return c == ' ' || c == '\t' || c == '\n' || c == '\r';
-    }
-
-    private boolean isDigit(int at) {
-        return at < input.length() && input.charAt(at) >= '0' && input.charAt(at) <= '9';
     }
 
     /// Returns true if the character at `at` can be part of a word. Errors show an invalid word in
@@ -137,14 +137,14 @@ final class JsonLexer {
 
     private Token number(int from) {
         int at = from;
-        boolean isWrong = !isDigit(at);
-        if (isDigit(at) && input.charAt(at) == '0') {
+        boolean isWrong = !Ascii.isDigitAt(input, at);
+        if (Ascii.isDigitAt(input, at) && input.charAt(at) == '0') {
             at++;
         } else {
             at = digits(at);
         }
         if (at < input.length() && input.charAt(at) == '.') {
-            isWrong |= !isDigit(at + 1);
+            isWrong |= !Ascii.isDigitAt(input, at + 1);
             at = digits(at + 1);
         }
         if (at < input.length() && (input.charAt(at) == 'e' || input.charAt(at) == 'E')) {
@@ -152,7 +152,7 @@ final class JsonLexer {
             if (at < input.length() && (input.charAt(at) == '+' || input.charAt(at) == '-')) {
                 at++;
             }
-            isWrong |= !isDigit(at);
+            isWrong |= !Ascii.isDigitAt(input, at);
             at = digits(at);
         }
         while (isWord(at)) {
@@ -168,7 +168,7 @@ final class JsonLexer {
 
     private int digits(int from) {
         int at = from;
-        while (isDigit(at)) {
+        while (Ascii.isDigitAt(input, at)) {
             at++;
         }
         return at;

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.json;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
@@ -29,11 +29,10 @@ final class JsonbCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length == 0) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         if (binary[0] != VERSION) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR, "unsupported jsonb version number " + binary[0]);
+            throw SqlErrors.internal("unsupported jsonb version number " + binary[0]);
         }
         return JsonReader.read(BinaryInput.text(binary, 1, binary.length - 1));
     }
@@ -65,11 +64,6 @@ final class JsonbCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return ((Json) a).compareTo((Json) b);
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.search;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Nesting;
@@ -92,8 +92,7 @@ public final class QueryParser {
     /// Returns the distance of a phrase operator, or throws if it is out of range.
     public static int checkDistance(int distance) {
         if (distance < 0 || distance > TsQuery.DISTANCE_MAX) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     "distance in phrase operator must be an integer value between zero and "
                             + TsQuery.DISTANCE_MAX
                             + " inclusive");

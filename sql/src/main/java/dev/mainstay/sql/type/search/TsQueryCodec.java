@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type.search;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
@@ -101,7 +101,7 @@ public final class TsQueryCodec implements Codec {
                 items.add(item(in));
             }
         } catch (BufferUnderflowException _) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         if (in.hasRemaining()) {
             throw BinaryInput.malformed();
@@ -111,7 +111,7 @@ public final class TsQueryCodec implements Codec {
             operands.add(item.apply(operands));
         }
         if (operands.size() > 1) {
-            throw invalid("malformed tsquery: extra nodes");
+            throw SqlErrors.internal("malformed tsquery: extra nodes");
         }
         return operands.isEmpty() ? null : operands.getFirst();
     }
@@ -124,7 +124,7 @@ public final class TsQueryCodec implements Codec {
             return _ -> operand;
         }
         if (kind != 2) {
-            throw invalid("unrecognized tsquery node type: " + kind);
+            throw SqlErrors.internal("unrecognized tsquery node type: " + kind);
         }
         int code = in.get();
         if (code == TsQuery.Not.CODE) {
@@ -139,7 +139,7 @@ public final class TsQueryCodec implements Codec {
                 };
             }
         }
-        throw invalid("invalid tsquery: unrecognized operator type " + code);
+        throw SqlErrors.internal("invalid tsquery: unrecognized operator type " + code);
     }
 
     private static TsQuery.Operand operand(ByteBuffer in) {
@@ -151,10 +151,10 @@ public final class TsQueryCodec implements Codec {
             length++;
         }
         if (weights > 0xF) {
-            throw invalid("invalid tsquery: invalid weight bitmap");
+            throw SqlErrors.internal("invalid tsquery: invalid weight bitmap");
         }
         if (length > TsVector.LEXEME_BYTES_MAX) {
-            throw invalid("invalid tsquery: operand too long");
+            throw SqlErrors.internal("invalid tsquery: operand too long");
         }
         var utf8 = new byte[length];
         in.get(start, utf8);
@@ -163,13 +163,9 @@ public final class TsQueryCodec implements Codec {
 
     private static TsQuery.Node pop(List<TsQuery.Node> stack) {
         if (stack.isEmpty()) {
-            throw invalid("malformed tsquery: operand not found");
+            throw SqlErrors.internal("malformed tsquery: operand not found");
         }
         return stack.removeLast();
-    }
-
-    private static SqlException invalid(String message) {
-        return new SqlException(SqlState.INTERNAL_ERROR, message);
     }
 
     @Override

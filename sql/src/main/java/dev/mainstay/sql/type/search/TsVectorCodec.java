@@ -80,9 +80,4 @@ public final class TsVectorCodec implements Codec {
     public int compare(Object a, Object b) {
         return Arrays.compareUnsigned(((TsVector) a).sortKey(), ((TsVector) b).sortKey());
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

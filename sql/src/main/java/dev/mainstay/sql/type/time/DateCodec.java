@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
@@ -33,8 +32,7 @@ final class DateCodec implements Codec {
                 return date;
             }
         }
-        throw new SqlException(
-                SqlState.DATETIME_FIELD_OVERFLOW, "date out of range: \"" + text + "\"");
+        throw SqlErrors.datetimeOverflow("date out of range: \"" + text + "\"");
     }
 
     @Override

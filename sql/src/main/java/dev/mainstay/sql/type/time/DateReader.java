@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.DateTimeTokens.isDigit;
+import static dev.mainstay.sql.type.Ascii.isDigit;
 import static dev.mainstay.sql.type.time.DateTimeTokens.isLetter;
 
 import dev.mainstay.sql.error.CheckedList;

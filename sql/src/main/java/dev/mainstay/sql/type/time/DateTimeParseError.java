@@ -2,6 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import java.io.Serial;
 
 /// Signals that a text is not a valid date, time or interval. It stays inside this package: the
@@ -58,9 +59,9 @@ final class DateTimeParseError extends RuntimeException {
                     new SqlException(
                             SqlState.INVALID_DATETIME_FORMAT,
                             "invalid input syntax for type " + type + ": \"" + text + "\"");
-            case FIELD_OVERFLOW -> outOfRange(text);
+            case FIELD_OVERFLOW -> ValueErrors.fieldOutOfRange(text);
             case MONTH_DAY_OVERFLOW ->
-                    outOfRange(text)
+                    ValueErrors.fieldOutOfRange(text)
                             .withHint("Perhaps you need a different \"datestyle\" setting.");
             case INTERVAL_OVERFLOW ->
                     new SqlException(
@@ -71,11 +72,5 @@ final class DateTimeParseError extends RuntimeException {
                             SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
                             "time zone displacement out of range: \"" + text + "\"");
         };
-    }
-
-    private static SqlException outOfRange(String text) {
-        return new SqlException(
-                SqlState.DATETIME_FIELD_OVERFLOW,
-                "date/time field value out of range: \"" + text + "\"");
     }
 }

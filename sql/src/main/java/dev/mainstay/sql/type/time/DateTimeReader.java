@@ -2,8 +2,8 @@ package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.time.DateReader.*;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Abbreviations;
@@ -135,12 +135,10 @@ final class DateTimeReader {
 
     /// Reads a zone name such as `America/New_York`, or a time with an offset such as `040506-08`.
     private int zoneOrTimeWithZone(String text) {
-        if (!DateTimeTokens.isDigit(text.charAt(0)) && prefix == Unit.NONE) {
+        if (!Ascii.isDigit(text.charAt(0)) && prefix == Unit.NONE) {
             namedZone = Zones.find(text);
             if (namedZone == null) {
-                throw new SqlException(
-                        SqlState.INVALID_PARAMETER_VALUE,
-                        "time zone \"" + text + "\" not recognized");
+                throw SqlErrors.invalidParameter("time zone \"" + text + "\" not recognized");
             }
             return ZONE;
         }

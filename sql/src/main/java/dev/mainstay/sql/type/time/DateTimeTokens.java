@@ -1,5 +1,8 @@
 package dev.mainstay.sql.type.time;
 
+import static dev.mainstay.sql.type.Ascii.isDigit;
+
+import dev.mainstay.sql.type.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// A text split into fields that look like a number, a date, a time and so on. Letters are lower
@@ -55,7 +58,7 @@ final class DateTimeTokens {
     private void split() {
         while (at < text.length()) {
             char c = text.charAt(at);
-            if (isSpace(c)) {
+            if (Ascii.isSpace(c)) {
                 at++;
                 continue;
             }
@@ -157,7 +160,7 @@ final class DateTimeTokens {
 
     private void signed(char sign) {
         at++;
-        while (isSpace(peek())) {
+        while (Ascii.isSpace(peek())) {
             at++;
         }
         int from = at;
@@ -176,14 +179,6 @@ final class DateTimeTokens {
         } else {
             throw DateTimeParseError.format();
         }
-    }
-
-    static boolean isSpace(char c) {
-        return c == ' ' || (c >= '\t' && c <= '\r');
-    }
-
-    static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
     }
 
     static boolean isLetter(char c) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
@@ -86,7 +85,7 @@ final class IntervalSum {
     Interval interval() {
         long total = (long) years * MONTHS + months;
         if (total != (int) total) {
-            throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "interval out of range");
+            throw SqlErrors.datetimeOverflow("interval out of range");
         }
         return new Interval((int) total, days, micros);
     }

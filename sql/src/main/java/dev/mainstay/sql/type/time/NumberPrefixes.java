@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import static dev.mainstay.sql.type.time.DateTimeTokens.isDigit;
+import static dev.mainstay.sql.type.Ascii.isDigit;
 
 /// Reads numbers inside a text the way C's library does.
 final class NumberPrefixes {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 
 /// Handles the precision of fractional seconds, as in `time(3)`.
 public final class SecondsPrecision {
@@ -27,8 +26,7 @@ public final class SecondsPrecision {
     /// Rounds microseconds to the precision, with ties away from zero.
     static long round(long micros, int precision, String type) {
         if (precision > MAX) {
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
+            throw SqlErrors.invalidParameter(
                     type + "(" + precision + ") precision must be between 0 and " + MAX);
         }
         int scale = SCALES[precision];

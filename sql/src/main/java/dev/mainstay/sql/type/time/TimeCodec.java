@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
@@ -41,7 +40,7 @@ final class TimeCodec implements Codec {
 
     static long checked(long time) {
         if (time < 0 || time > Timestamps.DAY) {
-            throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "time out of range");
+            throw SqlErrors.datetimeOverflow("time out of range");
         }
         return time;
     }

@@ -64,9 +64,4 @@ final class TimeTzCodec implements Codec {
     private static long moment(TimeTz time) {
         return time.micros() + time.secondsWest() * Timestamps.SECOND;
     }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
-    }
 }

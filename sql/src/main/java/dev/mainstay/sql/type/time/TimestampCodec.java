@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
@@ -33,9 +32,7 @@ final class TimestampCodec implements Codec {
                 var found =
                         Timestamps.timestamp(reader.parts(), hasZone ? reader.secondsWest() : 0);
                 if (found == null) {
-                    throw new SqlException(
-                            SqlState.DATETIME_FIELD_OVERFLOW,
-                            "timestamp out of range: \"" + text + "\"");
+                    throw SqlErrors.datetimeOverflow("timestamp out of range: \"" + text + "\"");
                 }
                 yield SecondsPrecision.timestamp(found, typmod);
             }

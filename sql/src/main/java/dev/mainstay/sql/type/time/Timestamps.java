@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.time;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +50,11 @@ public final class Timestamps {
     }
 
     public static SqlException outOfRange() {
-        return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "timestamp out of range");
+        return SqlErrors.datetimeOverflow("timestamp out of range");
     }
 
     public static SqlException dateOutOfRange() {
-        return new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "date out of range");
+        return SqlErrors.datetimeOverflow("date out of range");
     }
 
     /// Returns the timestamp for a finite date and time, or null if it is out of range.
@@ -124,8 +124,7 @@ public final class Timestamps {
             return date == DATE_INFINITY ? INFINITY : MINUS_INFINITY;
         }
         if (!hasTimestamp(date)) {
-            throw new SqlException(
-                    SqlState.DATETIME_FIELD_OVERFLOW, "date out of range for timestamp");
+            throw SqlErrors.datetimeOverflow("date out of range for timestamp");
         }
         return date * DAY;
     }

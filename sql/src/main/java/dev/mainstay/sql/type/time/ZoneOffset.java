@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import org.jspecify.annotations.Nullable;
 
 /// Parses numeric time zone offsets.
@@ -18,9 +17,7 @@ public final class ZoneOffset {
             if (e.reason() == DateTimeParseError.Reason.FORMAT) {
                 return null;
             }
-            throw new SqlException(
-                    SqlState.INVALID_PARAMETER_VALUE,
-                    "numeric time zone \"" + text + "\" out of range");
+            throw SqlErrors.invalidParameter("numeric time zone \"" + text + "\" out of range");
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.function.json.path;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.format.StandardDateTime;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Oids;
@@ -51,8 +50,7 @@ final class DateTimeOrder {
             return local;
         }
         if (!run.usesZone) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                             "cannot convert value from "
                                     + Types.get(moment.type()).name()
                                     + " to "

@@ -2,8 +2,7 @@ package dev.mainstay.sql.function.json.path;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
@@ -139,8 +138,7 @@ final class PathExecution {
         }
         var value = variables.get(name);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "could not find jsonpath variable \"" + name + "\"");
+            throw SqlErrors.undefinedObject("could not find jsonpath variable \"" + name + "\"");
         }
         return value;
     }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.json.path;
 import static dev.mainstay.sql.function.StrictArguments.bool;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -43,9 +44,7 @@ public final class PathFunctions {
         /// Invalid variables are an error even in a silent call.
         private static Json.@Nullable Members variables(@Nullable Object given) {
             if (given != null && !(given instanceof Json.Members)) {
-                throw new SqlException(
-                                SqlState.INVALID_PARAMETER_VALUE,
-                                "\"vars\" argument is not an object")
+                throw SqlErrors.invalidParameter("\"vars\" argument is not an object")
                         .withDetail(
                                 "Jsonpath parameters should be encoded as key-value pairs of"
                                         + " \"vars\" object.");

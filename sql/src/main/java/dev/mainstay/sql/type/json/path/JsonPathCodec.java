@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.json.path;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
@@ -26,11 +26,10 @@ public final class JsonPathCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length == 0) {
-            throw BinaryInput.tooShort();
+            throw StatementErrors.messageTooShort();
         }
         if (binary[0] != VERSION) {
-            throw new SqlException(
-                    SqlState.INTERNAL_ERROR, "unsupported jsonpath version number: " + binary[0]);
+            throw SqlErrors.internal("unsupported jsonpath version number: " + binary[0]);
         }
         return PathParser.parse(BinaryInput.text(binary, 1, binary.length - 1));
     }
@@ -52,10 +51,5 @@ public final class JsonPathCodec implements Codec {
     @Override
     public int compare(Object a, Object b) {
         return Texts.compare(format(a, Formats.DEFAULT), format(b, Formats.DEFAULT));
-    }
-
-    @Override
-    public int hash(Object value) {
-        return value.hashCode();
     }
 }

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Ascii;
 import java.util.Locale;
 import java.util.Map;
 
@@ -73,7 +75,7 @@ final class PathLexer {
             set(Kind.STRING, quoted());
         } else if (c == '$') {
             variable();
-        } else if (isDigit(at) || (c == '.' && isDigit(at + 1))) {
+        } else if (Ascii.isDigitAt(input, at) || (c == '.' && Ascii.isDigitAt(input, at + 1))) {
             number();
         } else if (SYMBOLS.indexOf(c) >= 0) {
             symbol();
@@ -141,12 +143,8 @@ final class PathLexer {
         return SYMBOLS.indexOf(c) < 0 && c != '"' && !isBlank(c);
     }
 
-    private boolean isDigit(int index) {
-        return index < input.length() && input.charAt(index) >= '0' && input.charAt(index) <= '9';
-    }
-
     private void digits() {
-        while (isDigit(at)) {
+        while (Ascii.isDigitAt(input, at)) {
             at++;
         }
     }
@@ -169,7 +167,7 @@ final class PathLexer {
                     exponent < input.length()
                             && (input.charAt(exponent) == '+' || input.charAt(exponent) == '-');
             exponent += isSigned ? 1 : 0;
-            if (isDigit(exponent)) {
+            if (Ascii.isDigitAt(input, exponent)) {
                 isInteger = false;
                 at = exponent;
                 digits();
@@ -273,9 +271,7 @@ final class PathLexer {
         boolean isAfterHigh =
                 !out.isEmpty() && Character.isHighSurrogate(out.charAt(out.length() - 1));
         if (isLow != isAfterHigh) {
-            throw new SqlException(
-                            SqlState.INVALID_TEXT_REPRESENTATION,
-                            "invalid input syntax for type jsonpath")
+            throw SqlErrors.invalidText("invalid input syntax for type jsonpath")
                     .withDetail(
                             isLow
                                     ? "Unicode low surrogate must follow a high surrogate."
@@ -289,12 +285,11 @@ final class PathLexer {
     }
 
     private SqlException near(String message) {
-        return new SqlException(
-                SqlState.SYNTAX_ERROR,
+        return SqlErrors.syntax(
                 message + " at or near \"" + input.substring(start, at) + "\" of jsonpath input");
     }
 
     private static SqlException atEnd(String message) {
-        return new SqlException(SqlState.SYNTAX_ERROR, message + " at end of jsonpath input");
+        return SqlErrors.syntax(message + " at end of jsonpath input");
     }
 }

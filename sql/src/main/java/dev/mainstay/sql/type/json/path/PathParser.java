@@ -1,8 +1,7 @@
 package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
@@ -62,8 +61,7 @@ final class PathParser {
         }
         if (parser.lexer.kind() == Kind.END) {
             if (input.isBlank()) {
-                throw new SqlException(
-                        SqlState.INVALID_TEXT_REPRESENTATION,
+                throw SqlErrors.invalidText(
                         "invalid input syntax for type jsonpath: \"" + input + "\"");
             }
             throw parser.lexer.syntaxError();
@@ -281,8 +279,7 @@ final class PathParser {
             node = new Literal(Json.of(lexer.isKeyword("true")));
         } else if (lexer.isKeyword("last")) {
             if (subscripts == 0) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR, "LAST is allowed only in array subscripts");
+                throw SqlErrors.syntax("LAST is allowed only in array subscripts");
             }
             node = Place.LAST;
         } else {
@@ -299,8 +296,7 @@ final class PathParser {
         }
         if (lexer.is("@")) {
             if (filters == 0) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR, "@ is not allowed in root expressions");
+                throw SqlErrors.syntax("@ is not allowed in root expressions");
             }
             lexer.next();
             return Place.CURRENT;

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.type.json.path;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.SqlErrors;
 
 /// The flags of `like_regex`, which are XQuery's.
 public final class RegexFlags {
@@ -13,8 +12,7 @@ public final class RegexFlags {
         for (int i = 0; i < flags.length(); i++) {
             if ("ismxq".indexOf(flags.charAt(i)) < 0) {
                 var flag = Character.toString(flags.codePointAt(i));
-                throw new SqlException(
-                                SqlState.SYNTAX_ERROR, "invalid input syntax for type jsonpath")
+                throw SqlErrors.syntax("invalid input syntax for type jsonpath")
                         .withDetail(
                                 "Unrecognized flag character \""
                                         + flag
@@ -28,8 +26,7 @@ public final class RegexFlags {
             }
         }
         if (flags.indexOf('x') >= 0 && flags.indexOf('q') < 0) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
+            throw SqlErrors.notSupported(
                     "XQuery \"x\" flag (expanded regular expressions) is not implemented");
         }
         return ordered.toString();
