@@ -226,6 +226,7 @@ public final class Node implements AutoCloseable {
         json.add(etcd.guarded(watches));
         var services = new ArrayList<ServerServiceDefinition>(json);
         ownServices(etcd, scratch).forEach(service -> services.add(etcd.authorized(service)));
+        grpc.holdConnectionsWhile(gateway::hasBacklog);
         grpc.open(
                 new InetSocketAddress(config.listen().host(), config.listen().grpcPort()),
                 services,

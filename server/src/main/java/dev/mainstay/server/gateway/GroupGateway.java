@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupGateway implements Gateway {
 
     private static final long RETRY_MILLIS = 10;
+    private static final long BACKLOG_MILLIS = 20;
     private static final long EXPIRE_CALLS_MILLIS = 50;
     private static final long LEASE_TICK_MILLIS = 200;
     private static final long FLOORS_MILLIS = 2_000;
@@ -85,6 +86,7 @@ public final class GroupGateway implements Gateway {
     private final TxnIds ids = new TxnIds();
     private final LeaseClock clock = new LeaseClock();
     private final WriteFence fence = new WriteFence(this::store);
+    private final StartupBacklog backlog = new StartupBacklog(System::nanoTime);
     private final GatewayScheduler scheduler;
     private final LogListener listener;
 
@@ -182,6 +184,8 @@ public final class GroupGateway implements Gateway {
             // A node that pulls its entries gets proofs from its upstream, at no cost to the
             // leader.
             scheduler.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
+            Runnable update = () -> backlog.update(status());
+            scheduler.idleAwareTimer(BACKLOG_MILLIS, update, () -> !backlog.isOver()).wake();
         }
         scheduler.every(
                 FLOORS_MILLIS,
@@ -414,7 +418,13 @@ public final class GroupGateway implements Gateway {
     public boolean isStarting() {
         // A standby cluster serves whatever it has, because its primary may be gone.
         var standby = parts().members.isStandby() ? pullStatus() : null;
-        return standby == null ? !parts().catchUp.isCaughtUp() : !standby.isServing();
+        return standby == null ? !parts().catchUp.isCaughtUp() || hasBacklog() : !standby.isServing();
+    }
+
+    /// Returns whether this node has restarted and still applies what it has missed, see
+    /// [StartupBacklog].
+    public boolean hasBacklog() {
+        return !backlog.isOver() && pullStatus() == null && backlog.isPending(status());
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public final class GrpcPort {
     private final @Nullable GrpcTls tls;
     private final GrpcConnections connections = new GrpcConnections();
     private final OpenCalls calls = new OpenCalls();
+    private BooleanSupplier isHolding = () -> false;
     private @Nullable Server server;
     private @Nullable Server inProcess;
     private @Nullable ManagedChannel channel;
@@ -101,6 +103,15 @@ public final class GrpcPort {
         }
     }
 
+    /// Leaves new connections unanswered while `condition` is true. Call this before [#open].
+    ///
+    /// A gRPC client with several endpoints sends calls only over connections whose server has
+    /// answered, so it keeps to the other nodes. Refusing the calls would not do, because etcd's
+    /// clients do not repeat a write.
+    public void holdConnectionsWhile(BooleanSupplier condition) {
+        isHolding = condition;
+    }
+
     /// Opens the port. It serves all `services` by gRPC, and those in `json` also by HTTP/1.1
     /// through `gateway`.
     public void open(
@@ -148,7 +159,7 @@ public final class GrpcPort {
                         .keepAliveTimeout(20, TimeUnit.SECONDS);
         services.forEach(builder::addService);
         PortUnification.configure(
-                builder, gateway.apply(channel), () -> tls == null ? null : tls.newDetector());
+                builder, gateway.apply(channel), isHolding, () -> tls == null ? null : tls.newDetector());
         server = builder.build().start();
     }
 

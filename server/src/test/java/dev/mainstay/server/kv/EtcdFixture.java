@@ -77,6 +77,7 @@ final class EtcdFixture implements AutoCloseable {
         PortUnification.configure(
                 builder,
                 new JsonGateway(new NoServices(), gateway, () -> "", 1, MonitorAccess.ANYBODY),
+                () -> false,
                 () -> null);
         try {
             server = builder.build().start();

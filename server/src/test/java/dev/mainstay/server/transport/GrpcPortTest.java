@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class GrpcPortTest {
@@ -140,6 +141,48 @@ class GrpcPortTest {
             gateway.close();
             threads.close();
             clientThreads.close();
+        }
+    }
+
+    /// A client sends calls only over connections that are ready.
+    @Test
+    void aHeldConnection_isNotReady_andServesItsCallsOnceReleased() throws Exception {
+        var threads = new NodeThreads();
+        var port = new GrpcPort(threads, 7, new Metrics().calls(), null);
+        var gateway = new TestGateway(new ChangeFeed(1));
+        var isHolding = new AtomicBoolean(true);
+        var checks = new Semaphore(0);
+        port.holdConnectionsWhile(() -> {
+            checks.release();
+            return isHolding.get();
+        });
+        port.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(new HealthStatusManager().getHealthService().bindService()),
+                List.of(),
+                1 << 20,
+                channel ->
+                        new JsonGateway(
+                                channel, gateway, () -> "", 1 << 20, MonitorAccess.ANYBODY));
+        var channel = port.connect("127.0.0.1:" + port.number());
+        try {
+            var answer =
+                    HealthGrpc.newFutureStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance());
+            // Both ends share one event loop, which turns at least once between two checks.
+            assertThat(checks.tryAcquire(20, 60, TimeUnit.SECONDS)).isTrue();
+            assertThat(channel.getState(false)).isEqualTo(ConnectivityState.CONNECTING);
+            assertThat(answer.isDone()).isFalse();
+
+            isHolding.set(false);
+
+            assertThat(answer.get(60, TimeUnit.SECONDS).getStatus())
+                    .isEqualTo(ServingStatus.SERVING);
+        } finally {
+            channel.shutdownNow();
+            port.close();
+            gateway.close();
+            threads.close();
         }
     }
 

@@ -14,6 +14,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,28 +36,31 @@ public final class PortUnification {
 
     private PortUnification() {}
 
+    /// @param isHolding whether new connections must wait before their first bytes are read
     /// @param firstHandler supplies the first handler of each connection, such as TLS, or null
     public static void configure(
             NettyServerBuilder server,
             JsonGateway gateway,
+            BooleanSupplier isHolding,
             Supplier<? extends @Nullable ChannelHandler> firstHandler) {
-        configure(server, gateway, PATIENCE, firstHandler);
+        configure(server, gateway, PATIENCE, isHolding, firstHandler);
     }
 
     static void configure(NettyServerBuilder server, JsonGateway gateway, Duration patience) {
-        configure(server, gateway, patience, () -> null);
+        configure(server, gateway, patience, () -> false, () -> null);
     }
 
     private static void configure(
             NettyServerBuilder server,
             JsonGateway gateway,
             Duration patience,
+            BooleanSupplier isHolding,
             Supplier<? extends @Nullable ChannelHandler> firstHandler) {
         server.protocolNegotiator(
                 new Negotiator(
                         InternalProtocolNegotiators.serverPlaintext(),
                         gateway,
-                        patience,
+                        patience, isHolding,
                         firstHandler));
         // gRPC would close every HTTP/1.1 connection after two minutes, as an unfinished handshake.
         // Our own limit is shorter anyway.
@@ -116,6 +120,7 @@ public final class PortUnification {
             InternalProtocolNegotiator.ProtocolNegotiator grpc,
             JsonGateway gateway,
             Duration patience,
+            BooleanSupplier isHolding,
             Supplier<? extends @Nullable ChannelHandler> firstHandler)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
 
@@ -127,7 +132,7 @@ public final class PortUnification {
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
             return new ProtocolDetector(
-                    grpc.newHandler(handler), gateway, patience, firstHandler.get());
+                    grpc.newHandler(handler), gateway, patience, isHolding, firstHandler.get());
         }
 
         @Override

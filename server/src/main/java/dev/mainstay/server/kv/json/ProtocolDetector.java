@@ -14,11 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for a connection's first bytes and sets it up for gRPC or HTTP/1.1. It closes a connection
 /// that sends anything else, or nothing for too long. Runs on the connection's event loop.
 final class ProtocolDetector extends ByteToMessageDecoder {
+
+    private static final long HOLD_MILLIS = 20;
 
     private static final byte[] HTTP2 = ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
     private static final List<byte[]> HTTP1 =
@@ -34,22 +37,28 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private final ChannelHandler grpc;
     private final JsonGateway gateway;
     private final Duration patience;
+    private final BooleanSupplier isHolding;
     private final @Nullable ChannelHandler firstHandler;
-    private @Nullable Future<?> limit;
+
+    /// The next check whether to go on holding, or the timeout of the first bytes.
+    private @Nullable Future<?> timer;
 
     /// gRPC's negotiation event, held until gRPC's handler is installed.
     private @Nullable Object negotiationBegins;
 
+    /// @param isHolding whether the connection must wait before its first bytes are read
     /// @param firstHandler precedes this handler and decrypts the input, or null
     ProtocolDetector(
             ChannelHandler grpc,
             JsonGateway gateway,
             Duration patience,
+            BooleanSupplier isHolding,
             @Nullable ChannelHandler firstHandler) {
         this.firstHandler = firstHandler;
         this.grpc = grpc;
         this.gateway = gateway;
         this.patience = patience;
+        this.isHolding = isHolding;
     }
 
     @Override
@@ -61,9 +70,15 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (firstHandler != null) {
             context.pipeline().addBefore(context.name(), null, firstHandler);
         }
-        limit =
-                context.executor()
-                        .schedule(() -> close(context), patience.toMillis(), TimeUnit.MILLISECONDS);
+        readUnlessHeld(context);
+    }
+
+    private void readUnlessHeld(ChannelHandlerContext context) {
+        boolean isHeld = isHolding.getAsBoolean();
+        context.channel().config().setAutoRead(!isHeld);
+        Runnable next = isHeld ? () -> readUnlessHeld(context) : () -> close(context);
+        long millis = isHeld ? HOLD_MILLIS : patience.toMillis();
+        timer = context.executor().schedule(next, millis, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -129,8 +144,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
-        if (limit != null) {
-            limit.cancel(false);
+        if (timer != null) {
+            timer.cancel(false);
         }
     }
 
