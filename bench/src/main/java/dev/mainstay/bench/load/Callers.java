@@ -32,6 +32,9 @@ public final class Callers {
                     "no");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /// The time of a longer call is printed, so that it can be found in the nodes' journals.
+    private static final Duration SLOW = Duration.ofSeconds(2);
+
     private final Options options;
     private final List<String> endpoints;
     private final AtomicLong calls = new AtomicLong();
@@ -133,7 +136,12 @@ public final class Callers {
                 }
             }
             calls.incrementAndGet();
-            longest.accumulateAndGet(System.nanoTime() - begun, Math::max);
+            long nanos = System.nanoTime() - begun;
+            if (nanos > longest.getAndAccumulate(nanos, Math::max) && nanos > SLOW.toNanos()) {
+                System.out.printf(
+                        "%tT.%<tL the longest call so far took %d ms%n",
+                        System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(nanos));
+            }
         }
     }
 }
