@@ -418,7 +418,9 @@ public final class GroupGateway implements Gateway {
     public boolean isStarting() {
         // A standby cluster serves whatever it has, because its primary may be gone.
         var standby = parts().members.isStandby() ? pullStatus() : null;
-        return standby == null ? !parts().catchUp.isCaughtUp() || hasBacklog() : !standby.isServing();
+        return standby == null
+                ? !parts().catchUp.isCaughtUp() || hasBacklog()
+                : !standby.isServing();
     }
 
     /// Returns whether this node has restarted and still applies what it has missed, see

@@ -75,7 +75,9 @@ final class StartupBacklog {
             LOG.info("has caught up with the leader in {} ms", total.toMillis());
             isOver = true;
         } else if (total.compareTo(LIMIT) >= 0) {
-            LOG.warn("still lags behind the leader after {} s: calls may be slow", total.toSeconds());
+            LOG.warn(
+                    "still lags behind the leader after {} s: calls may be slow",
+                    total.toSeconds());
             isOver = true;
         }
     }

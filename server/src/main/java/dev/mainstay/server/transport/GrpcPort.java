@@ -159,7 +159,10 @@ public final class GrpcPort {
                         .keepAliveTimeout(20, TimeUnit.SECONDS);
         services.forEach(builder::addService);
         PortUnification.configure(
-                builder, gateway.apply(channel), isHolding, () -> tls == null ? null : tls.newDetector());
+                builder,
+                gateway.apply(channel),
+                isHolding,
+                () -> tls == null ? null : tls.newDetector());
         server = builder.build().start();
     }
 

@@ -60,7 +60,8 @@ public final class PortUnification {
                 new Negotiator(
                         InternalProtocolNegotiators.serverPlaintext(),
                         gateway,
-                        patience, isHolding,
+                        patience,
+                        isHolding,
                         firstHandler));
         // gRPC would close every HTTP/1.1 connection after two minutes, as an unfinished handshake.
         // Our own limit is shorter anyway.
