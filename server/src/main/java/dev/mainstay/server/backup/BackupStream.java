@@ -5,11 +5,11 @@ import dev.mainstay.client.proto.SnapshotResponse;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.storage.StorageFailure;
+import dev.mainstay.support.BlockOutputStream;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;
@@ -85,17 +85,12 @@ final class BackupStream {
     }
 
     /// Sends each write as messages. Fails when the client is gone.
-    private final class Blobs extends OutputStream {
+    private final class Blobs extends BlockOutputStream {
 
         private long remaining;
 
         Blobs(long bytes) {
             remaining = bytes;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
         }
 
         @Override

@@ -11,9 +11,9 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.support.BlockOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -183,18 +183,13 @@ public final class EtcdSnapshot {
     }
 
     /// Stores each write as a numbered entry of a bucket.
-    private static final class Pieces extends OutputStream {
+    private static final class Pieces extends BlockOutputStream {
 
         private final BoltWriter.Bucket bucket;
         private long next;
 
         Pieces(BoltWriter.Bucket bucket) {
             this.bucket = bucket;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
         }
 
         @Override

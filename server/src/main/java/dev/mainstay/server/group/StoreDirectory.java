@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
@@ -67,7 +66,7 @@ public final class StoreDirectory {
     public synchronized void adopt(Path checkpoint) throws IOException {
         long next = number + 1;
         var target = parent.resolve("db." + next);
-        deleteTree(target);
+        DurableFiles.deleteTree(target);
         try {
             Files.move(checkpoint, target, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(parent);
@@ -95,7 +94,7 @@ public final class StoreDirectory {
     synchronized void deleteUnlessCurrent(Path state) {
         if (!state.equals(current())) {
             try {
-                deleteTree(state);
+                DurableFiles.deleteTree(state);
             } catch (IOException e) {
                 LOG.warn("the old state {} could not be deleted: {}", state, e.toString());
             }
@@ -108,7 +107,7 @@ public final class StoreDirectory {
                 var name = entry.getFileName().toString();
                 boolean isState = name.startsWith("db.") && !name.equals(NUMBER_FILE);
                 if (isState && !entry.equals(current())) {
-                    deleteTree(entry);
+                    DurableFiles.deleteTree(entry);
                 }
             }
         }
@@ -130,23 +129,5 @@ public final class StoreDirectory {
             throw new IOException("the file " + parent.resolve(NUMBER_FILE) + " is damaged");
         }
         return lines;
-    }
-
-    static void deleteTree(Path root) throws IOException {
-        if (!Files.exists(root)) {
-            return;
-        }
-        try (var files = Files.walk(root)) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> {
-                        try {
-                            Files.delete(file);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
     }
 }

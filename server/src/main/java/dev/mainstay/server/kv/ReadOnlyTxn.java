@@ -45,12 +45,7 @@ final class ReadOnlyTxn {
     }
 
     private boolean holdAll(List<KvCompare> compares) {
-        for (var compare : compares) {
-            if (!holds(compare)) {
-                return false;
-            }
-        }
-        return true;
+        return compares.stream().allMatch(this::holds);
     }
 
     /// Every key of the range must meet the condition; a range without keys is compared as one

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.SnapshotResponse;
+import dev.mainstay.support.BlockOutputStream;
 import dev.mainstay.support.MessageDigests;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -77,7 +77,7 @@ final class SnapshotStream {
     }
 
     /// Splits the file into messages. Throws when the client is gone.
-    private final class Blobs extends OutputStream {
+    private final class Blobs extends BlockOutputStream {
 
         private final ResponseHeader header;
         private final MessageDigest digest = MessageDigests.sha256();
@@ -88,11 +88,6 @@ final class SnapshotStream {
         Blobs(ResponseHeader header, long bytes) {
             this.header = header;
             this.remaining = bytes;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
         }
 
         @Override

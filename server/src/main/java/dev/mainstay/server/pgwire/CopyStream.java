@@ -43,15 +43,7 @@ final class CopyStream {
         for (int i = 0; i < columns; i++) {
             out.putShort(format);
         }
-        finish(out);
-    }
-
-    private static void finish(MessageWriter out) {
-        try {
-            out.finish();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        out.finishUnchecked();
     }
 
     /// Reads CopyData messages as one stream of bytes, until CopyDone or CopyFail.
@@ -142,20 +134,20 @@ final class CopyStream {
         @Override
         public void write(byte[] bytes, int from, int length) {
             out.begin('d').put(bytes, from, length);
-            finish(out);
+            out.finishUnchecked();
         }
 
         @Override
         public void write(List<ByteSlices> row) {
             out.begin('d');
             row.forEach(out::put);
-            finish(out);
+            out.finishUnchecked();
         }
 
         @Override
         public void end() {
             out.begin('c');
-            finish(out);
+            out.finishUnchecked();
         }
     }
 }

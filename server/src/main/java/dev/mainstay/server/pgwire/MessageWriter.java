@@ -4,6 +4,7 @@ import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.error.SqlErrors;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -63,6 +64,15 @@ final class MessageWriter {
         message = -1;
         if (end >= FULL || pieceBytes > 0) {
             flush();
+        }
+    }
+
+    /// Does the same as [#finish] for a caller that cannot throw an IOException.
+    void finishUnchecked() {
+        try {
+            finish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -247,10 +247,6 @@ final class PgClient implements SessionClient {
 
     /// Ends a message.
     void finish() {
-        try {
-            out.finish();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        out.finishUnchecked();
     }
 }

@@ -52,7 +52,7 @@ final class ReplicationStream implements CopyBoth {
         timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         isDone = false;
         out.begin('W').put(0).putShort(0);
-        finish();
+        out.finishUnchecked();
         flush();
         isOpen = true;
         return this;
@@ -90,15 +90,7 @@ final class ReplicationStream implements CopyBoth {
                 part.slices().get().forEach(out::put);
             }
         }
-        finish();
-    }
-
-    private void finish() {
-        try {
-            out.finish();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        out.finishUnchecked();
     }
 
     @Override
@@ -144,7 +136,7 @@ final class ReplicationStream implements CopyBoth {
         isOpen = false;
         if (isDone) {
             out.begin('c');
-            finish();
+            out.finishUnchecked();
         }
     }
 }

@@ -42,7 +42,7 @@ public final class Analyzer {
     }
 
     public Query analyze(PreparableStmt statement) {
-        return guarded(() -> {
+        return StatementErrors.guardDepth(() -> {
             var query = StatementAnalyzer.analyze(new QueryScope(analysis, null), statement);
             parameterTypes = analysis.parameters.finish();
             return collated(query);
@@ -56,7 +56,7 @@ public final class Analyzer {
 
     /// Analyzes the stored definition of a view.
     public Query readView(Relation view) {
-        return guarded(() -> collated(ViewExpander.open(analysis, view)));
+        return StatementErrors.guardDepth(() -> collated(ViewExpander.open(analysis, view)));
     }
 
     /// Returns the numbers of the view's columns that UPDATE can set, or null if the view is not
@@ -93,7 +93,7 @@ public final class Analyzer {
     /// @param type the type to coerce the value to, by an assignment cast or else through text; or
     ///   0
     public @Nullable Expr analyzeInRoutine(Expression expression, int type, int typmod) {
-        return guarded(() ->
+        return StatementErrors.guardDepth(() ->
                         Optional.ofNullable(
                                 RoutineExpressionAnalyzer.analyze(
                                         analysis, expression, type, typmod)))
@@ -128,13 +128,13 @@ public final class Analyzer {
     /// Analyzes a condition of a policy. It becomes the WHERE of a query whose entry 1 is the
     /// table, without counting as a use of the table.
     public Query policyCondition(Expression written, Relation table) {
-        return guarded(
+        return StatementErrors.guardDepth(
                 () -> collated(StoredExpressionAnalyzer.policyCondition(analysis, table, written)));
     }
 
     /// Does the same as [#policyCondition] for SQL that is stored in the catalog.
     public Query readPolicyCondition(String sql, Relation table) {
-        return guarded(() ->
+        return StatementErrors.guardDepth(() ->
                 collated(
                         StoredExpressionAnalyzer.policyCondition(
                                 analysis.ofStoredText(), table, Parser.parseExpression(sql))));
@@ -150,7 +150,7 @@ public final class Analyzer {
     /// Returns an expression that converts `$1` from type `from` to type `to`, by an assignment
     /// cast or else through text.
     public Expr conversion(int from, int to, int typmod) {
-        return guarded(() ->
+        return StatementErrors.guardDepth(() ->
                 RoutineExpressionAnalyzer.convert(
                         analysis, new Expr.Param(1, false, from, -1, 0), to, typmod));
     }
@@ -167,7 +167,8 @@ public final class Analyzer {
     /// Analyzes an expression of a routine, and leaves a literal or a row without a type. Returns
     /// null if the expression must run as a query.
     public @Nullable Expr analyzeUncoerced(Expression expression) {
-        return guarded(() -> RoutineExpressionAnalyzer.uncoerced(analysis, expression));
+        return StatementErrors.guardDepth(
+                () -> RoutineExpressionAnalyzer.uncoerced(analysis, expression));
     }
 
     /// Does the same as [#analyzeExpression] for SQL that is stored in the catalog. Unqualified
@@ -201,7 +202,7 @@ public final class Analyzer {
             DdlExpressionKind place,
             int type,
             int typmod) {
-        return guarded(() ->
+        return StatementErrors.guardDepth(() ->
                 StoredExpressionAnalyzer.asWritten(
                         analysis.ofStoredText(), relation, sql, place.kind(), type, typmod));
     }
@@ -209,14 +210,15 @@ public final class Analyzer {
     /// Analyzes a stored expression after a column of `relation` has changed its type. Overloads
     /// are chosen anew.
     public Expr readRetyped(String sql, Relation relation, DdlExpressionKind place) {
-        return guarded(() ->
+        return StatementErrors.guardDepth(() ->
                 StoredExpressionAnalyzer.asWritten(
                         analysis.ofRetypedText(), relation, sql, place.kind(), 0, -1));
     }
 
     /// Does the same as [#readDomainCheck], but keeps how casts were written, for deparsing.
     public Expr readDomainCheckForDeparse(String sql, int type, int typmod) {
-        return guarded(() -> StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod));
+        return StatementErrors.guardDepth(
+                () -> StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod));
     }
 
     /// Coerces the value of a stored expression to another type, in place of the implicit casts
@@ -248,7 +250,8 @@ public final class Analyzer {
     /// Returns a column's default: its own, its identity sequence's or its domain's. Null means
     /// NULL.
     public @Nullable Expr defaultOf(Relation relation, Column column) {
-        return guarded(() -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
+        return StatementErrors.guardDepth(
+                        () -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
                 .map(value -> collated(relation, () -> value))
                 .orElse(null);
     }
@@ -272,20 +275,10 @@ public final class Analyzer {
     }
 
     private Expr collated(@Nullable Relation relation, Supplier<Expr> work) {
-        return guarded(() -> {
+        return StatementErrors.guardDepth(() -> {
             var value = work.get();
             boolean isUsed = new CollationUse(analysis).isIn(value, relation);
             return isUsed ? QueryCollations.ofTable(analysis, relation).bind(value) : value;
         });
-    }
-
-    /// Turns a stack overflow into SQLSTATE 54001. Only the thread's stack limits how deeply views
-    /// and subqueries nest, and an aborted analysis leaves no shared state behind.
-    private static <T> T guarded(Supplier<T> work) {
-        try {
-            return work.get();
-        } catch (StackOverflowError e) {
-            throw StatementErrors.tooDeep();
-        }
     }
 }

@@ -115,20 +115,14 @@ final class RangeTable {
 
     static NamespaceItem subquery(
             QueryScope scope, Query query, boolean isLateral, @Nullable Alias alias) {
-        var names = new ArrayList<String>();
-        var types = new ArrayList<Integer>();
-        var typmods = new ArrayList<Integer>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                names.add(target.name());
-                types.add(target.expression().type());
-                typmods.add(target.expression().typmod());
-            }
-        }
         var shown = alias == null ? "unnamed_subquery" : alias.aliasname();
+        var entry = subqueryEntry(query, shown);
+        var names = new ArrayList<>(entry.columns());
         rename("table", shown, names, alias);
         return scope.add(
-                new RangeEntry.Subquery(query, 0, isLateral, shown, names, types, typmods), 0);
+                new RangeEntry.Subquery(
+                        query, 0, isLateral, shown, names, entry.types(), entry.typmods()),
+                0);
     }
 
     static NamespaceItem cte(

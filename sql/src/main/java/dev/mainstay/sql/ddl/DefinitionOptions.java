@@ -6,11 +6,10 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.type.BooleanOption;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The options in parentheses of CREATE AGGREGATE or OPERATOR. Of a repeated option, the last
@@ -79,11 +78,7 @@ public final class DefinitionOptions {
         if (option == null) {
             return false;
         }
-        return switch (Objects.requireNonNullElse(option.text(), "on").toLowerCase(Locale.ROOT)) {
-            case "on", "true", "1" -> true;
-            case "off", "false", "0" -> false;
-            default -> throw StatementErrors.needsBoolean(name);
-        };
+        return BooleanOption.isOn(name, option.text());
     }
 
     public int integer(String name) {

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl;
 
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.sql.type.Texts;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -84,12 +84,12 @@ public final class GeneratedNames {
     /// Returns `first_second_label`, truncated to the limit for names. The longer part is shortened
     /// first.
     static String join(String first, @Nullable String second, String label) {
-        int room = NAME_MAX - 1 - bytes(label);
-        int left = bytes(first);
+        int room = NAME_MAX - 1 - Texts.byteLength(label);
+        int left = Texts.byteLength(first);
         int right = 0;
         if (second != null) {
             room--;
-            right = bytes(second);
+            right = Texts.byteLength(second);
         }
         while (left + right > room) {
             if (left > right) {
@@ -105,14 +105,10 @@ public final class GeneratedNames {
         return name.append('_').append(label).toString();
     }
 
-    private static int bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
-    }
-
     /// Returns the longest prefix of at most this many bytes.
     public static String cut(String text, int bytes) {
         int end = text.length();
-        while (bytes(text.substring(0, end)) > bytes) {
+        while (Texts.byteLength(text.substring(0, end)) > bytes) {
             end = text.offsetByCodePoints(end, -1);
         }
         return text.substring(0, end);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -166,12 +167,7 @@ final class ColumnAliases {
         if ((areMergedUnique && merged.contains(name)) || taken.get(entry).contains(name)) {
             return true;
         }
-        for (var other : names.get(entry)) {
-            if (name.equals(other)) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.asList(names.get(entry)).contains(name);
     }
 
     private void choose(int entry) {

@@ -8,7 +8,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Turns analyzed expressions and queries back into SQL. It is immutable and thread-safe.
@@ -56,7 +55,7 @@ public final class Deparser {
 
     /// Deparses an expression over the columns of `relation`, which is range table entry 1.
     public String expression(Expr expression, @Nullable Relation relation) {
-        return guarded(() -> {
+        return StatementErrors.guardDepth(() -> {
             var own = names.with(relation);
             var writer = new SqlWriter(own, formats, style, isLimited);
             if (relation != null) {
@@ -76,7 +75,7 @@ public final class Deparser {
 
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
-        return guarded(() -> {
+        return StatementErrors.guardDepth(() -> {
             var writer = new SqlWriter(names, formats, style, isLimited);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
@@ -95,7 +94,7 @@ public final class Deparser {
     ///
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
-        return guarded(() -> {
+        return StatementErrors.guardDepth(() -> {
             var writer = new SqlWriter(names, formats, style, isLimited);
             // PostgreSQL's views have two hidden tables of these names.
             writer.reserve(List.of("old", "new"));
@@ -107,19 +106,11 @@ public final class Deparser {
 
     /// Deparses a statement in the body of a function.
     public String statement(Query query) {
-        return guarded(() -> {
+        return StatementErrors.guardDepth(() -> {
             var writer = new SqlWriter(names, formats, style, isLimited);
             writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();
         });
-    }
-
-    private static String guarded(Supplier<String> work) {
-        try {
-            return work.get();
-        } catch (StackOverflowError e) {
-            throw StatementErrors.tooDeep();
-        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.error;
 
+import java.util.function.Supplier;
+
 /// The errors that several packages raise about a statement's options and parameters, and about
 /// what ends a statement from outside.
 public final class StatementErrors {
@@ -49,5 +51,15 @@ public final class StatementErrors {
 
     public static SqlException messageTooShort() {
         return SqlErrors.protocolViolation("insufficient data left in message");
+    }
+
+    /// Turns a stack overflow into SQLSTATE 54001. Only the thread's stack limits how deeply views
+    /// and subqueries nest, and an aborted analysis leaves no shared state behind.
+    public static <T> T guardDepth(Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (StackOverflowError e) {
+            throw tooDeep();
+        }
     }
 }

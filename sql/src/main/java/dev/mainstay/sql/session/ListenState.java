@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.NotificationChannels;
 import dev.mainstay.sql.session.notify.Notification;
 import dev.mainstay.sql.session.notify.NotificationBroadcast;
-import java.nio.charset.StandardCharsets;
+import dev.mainstay.sql.type.Texts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,17 +45,21 @@ public final class ListenState implements NotificationChannels {
         if (channel.isEmpty()) {
             throw SqlErrors.invalidParameter("channel name cannot be empty");
         }
-        if (bytes(channel) > CHANNEL_BYTES_MAX) {
+        if (Texts.byteLength(channel) > CHANNEL_BYTES_MAX) {
             throw SqlErrors.invalidParameter("channel name too long");
         }
-        if (bytes(payload) > PAYLOAD_BYTES_MAX) {
+        if (Texts.byteLength(payload) > PAYLOAD_BYTES_MAX) {
             throw SqlErrors.invalidParameter("payload string too long");
         }
         var notification = new Notification(context.processId, channel, payload);
         if (sent.contains(notification)) {
             return;
         }
-        long total = sentBytes + 3L * Integer.BYTES + bytes(channel) + bytes(payload);
+        long total =
+                sentBytes
+                        + 3L * Integer.BYTES
+                        + Texts.byteLength(channel)
+                        + Texts.byteLength(payload);
         if (total > SENT_BYTES_MAX) {
             throw SqlErrors.limitExceeded("too many notifications in the NOTIFY queue")
                     .withDetail("One transaction may send " + (SENT_BYTES_MAX >> 20) + " MB.");
@@ -76,10 +80,6 @@ public final class ListenState implements NotificationChannels {
             }
             sentBytes = bytes;
         };
-    }
-
-    private static int bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     @Override

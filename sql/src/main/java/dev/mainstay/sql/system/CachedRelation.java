@@ -105,14 +105,12 @@ final class CachedRelation implements SystemScan.Table {
 
     private boolean hasKey(SystemScan request) {
         var relation = request.catalog().relation(BuiltInObjects.PG_CATALOG, name);
-        for (var pin : request.pins().entrySet()) {
-            if (relation != null
-                    && (pin.getValue() instanceof Long || pin.getValue() instanceof String)
-                    && keys.contains(relation.column(pin.getKey()).name())) {
-                return true;
-            }
-        }
-        return false;
+        return request.pins().entrySet().stream()
+                .anyMatch(pin ->
+                        relation != null
+                                && (pin.getValue() instanceof Long
+                                        || pin.getValue() instanceof String)
+                                && keys.contains(relation.column(pin.getKey()).name()));
     }
 
     private static long bytes(List<@Nullable Object[]> rows) {

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type;
 
-/// Characters as C's `isspace` and `isdigit` see them.
+/// Characters as C's `isspace`, `isdigit` and `isalpha` see them.
 public final class Ascii {
 
     private Ascii() {}
@@ -9,8 +9,12 @@ public final class Ascii {
         return c == ' ' || (c >= '\t' && c <= '\r');
     }
 
-    public static boolean isDigit(char c) {
+    public static boolean isDigit(int c) {
         return c >= '0' && c <= '9';
+    }
+
+    public static boolean isLetter(int c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
     }
 
     /// Returns true if the text is one or more digits.

@@ -4,7 +4,7 @@
 ///
 /// - Types: [PgType], [Types], [Oids], [TypeNames], and the registry [Codecs].
 /// - Codecs: the classes named `…Codec`. Those named `…Literal`, `…Text` and `…Writer` parse and
-///   print for them, with [BinaryInput], [InputErrors] and [Ascii].
+///   print for them, with [BinaryInput], [InputErrors], [Ascii] and [BooleanOption].
 /// - Operations on values: [Texts], [Floats], [NumericScale], [RangeOrder], [ValueIdentity],
 ///   [LegacyCrc].
 /// - Memory: [ValueLimit], [ValueSize], [TextSlices].

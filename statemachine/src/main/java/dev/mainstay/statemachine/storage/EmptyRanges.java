@@ -1,5 +1,7 @@
 package dev.mainstay.statemachine.storage;
 
+import static dev.mainstay.statemachine.storage.RowCache.isBefore;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,10 +62,6 @@ final class EmptyRanges {
                 list.add(new Gap(new Range(from, to), since, claim, newSplits));
             }
         }
-    }
-
-    private static boolean isBefore(byte[] one, byte[] other) {
-        return Arrays.compareUnsigned(one, other) < 0;
     }
 
     static byte[] successor(byte[] key) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.archive.store;
 
+import dev.mainstay.support.BlockOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The header has [#MAGIC] (4 bytes), the key's fingerprint or 0 (8), a salt (16) and a CRC-32C of
 /// these (4). A chunk has its length (4), whose sign bit marks the last chunk, and what
 /// [ChunkCipher] made of up to [#CHUNK_BYTES] bytes.
-final class ChunkOutput extends OutputStream {
+final class ChunkOutput extends BlockOutputStream {
     /// "MSA" and the version of the format.
     static final int MAGIC = 0x4D534101;
 
@@ -40,11 +41,6 @@ final class ChunkOutput extends OutputStream {
         var sum = new CRC32C();
         sum.update(header, 0, HEADER_BYTES - Integer.BYTES);
         return (int) sum.getValue();
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-        write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override

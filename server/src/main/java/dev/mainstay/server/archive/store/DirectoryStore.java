@@ -1,9 +1,9 @@
 package dev.mainstay.server.archive.store;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.support.BlockOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -127,17 +127,12 @@ final class DirectoryStore implements ObjectStore {
 
     /// Appends to a file with [DurableFiles#writeSteadily], because the archive may share a disk
     /// with the Raft log.
-    private static final class SteadyOutput extends OutputStream {
+    private static final class SteadyOutput extends BlockOutputStream {
         private final FileChannel file;
         private long size;
 
         SteadyOutput(FileChannel file) {
             this.file = file;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
         }
 
         @Override

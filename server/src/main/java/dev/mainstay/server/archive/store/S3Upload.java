@@ -1,7 +1,7 @@
 package dev.mainstay.server.archive.store;
 
+import dev.mainstay.support.BlockOutputStream;
 import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /// Uploads one object: in one request if it is small, else in parts. Holds one part in memory.
 /// Closing an upload that is not finished aborts it. Throws the SDK's unchecked exceptions.
-final class S3Upload extends OutputStream {
+final class S3Upload extends BlockOutputStream {
     /// S3 takes 10,000 parts, so an object may have 80 GB.
     static final int PART_BYTES = 8 << 20;
 
@@ -31,11 +31,6 @@ final class S3Upload extends OutputStream {
         this.client = client;
         this.bucket = bucket;
         this.key = key;
-    }
-
-    @Override
-    public void write(int b) {
-        write(new byte[] {(byte) b}, 0, 1);
     }
 
     @Override

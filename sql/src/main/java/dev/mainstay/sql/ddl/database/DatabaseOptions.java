@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.type.BooleanOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -144,11 +145,7 @@ public final class DatabaseOptions {
     }
 
     private boolean flag(String name, boolean otherwise) {
-        return switch (text(name, String.valueOf(otherwise)).toLowerCase(Locale.ROOT)) {
-            case "true", "on", "1" -> true;
-            case "false", "off", "0" -> false;
-            default -> throw StatementErrors.needsBoolean(name);
-        };
+        return BooleanOption.isOn(name, text(name, String.valueOf(otherwise)));
     }
 
     private int connectionLimit(int otherwise) {

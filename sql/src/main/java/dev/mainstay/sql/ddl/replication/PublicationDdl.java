@@ -14,11 +14,11 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.sql.type.BooleanOption;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -195,11 +195,7 @@ public final class PublicationDdl {
     }
 
     private static boolean isOn(DefElem option) {
-        return switch (Objects.requireNonNullElse(option.text(), "on").toLowerCase(Locale.ROOT)) {
-            case "true", "on", "1" -> true;
-            case "false", "off", "0" -> false;
-            default -> throw StatementErrors.needsBoolean(option.defname());
-        };
+        return BooleanOption.isOn(option.defname(), option.text());
     }
 
     private static Set<Action> actions(@Nullable String list) {

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.type.BooleanOption;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /// The options of one statement about a subscription, checked as by PostgreSQL's
@@ -107,11 +107,7 @@ final class SubscriptionOptions {
     }
 
     private static boolean flag(DefElem option) {
-        return switch (Objects.requireNonNullElse(option.text(), "true").toLowerCase(Locale.ROOT)) {
-            case "true", "on", "1" -> true;
-            case "false", "off", "0" -> false;
-            default -> throw StatementErrors.needsBoolean(option.defname());
-        };
+        return BooleanOption.isOn(option.defname(), option.text());
     }
 
     boolean isOn(String name, boolean otherwise) {

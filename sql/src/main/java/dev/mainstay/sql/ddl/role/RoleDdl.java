@@ -267,14 +267,11 @@ public final class RoleDdl {
     }
 
     private boolean isIn(int whole, int part) {
-        for (var object : ddl.view().objects()) {
-            if (object instanceof RoleMembership m
-                    && m.member() == part
-                    && (m.role() == whole || isIn(whole, m.role()))) {
-                return true;
-            }
-        }
-        return false;
+        return ddl.view().objects().stream()
+                .anyMatch(object ->
+                        object instanceof RoleMembership m
+                                && m.member() == part
+                                && (m.role() == whole || isIn(whole, m.role())));
     }
 
     private void join(int role, int member, boolean isAdmin) {

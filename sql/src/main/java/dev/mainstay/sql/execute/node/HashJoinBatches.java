@@ -7,7 +7,6 @@ import dev.mainstay.sql.execute.store.HashPartitions;
 import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.JoinTable;
 import dev.mainstay.sql.execute.store.KeyTable;
-import dev.mainstay.sql.execute.store.SpillFile;
 import dev.mainstay.sql.memory.WorkArea;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Otherwise both sides are spilled to files by the hash of their keys, so that matching rows land
 /// in files of the same number, and each pair of files is a batch.
 final class HashJoinBatches {
-
-    /// A batch that waits for its turn. A null file is empty.
-    private record Batch(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
 
     private final Execution execution;
     private final RowSource left;
@@ -39,8 +35,8 @@ final class HashJoinBatches {
     /// The keys of right rows that contain a NULL, for NOT IN.
     private final KeyTable nullKeys;
 
-    private final Deque<Batch> waiting = new ArrayDeque<>();
-    private @Nullable Batch current;
+    private final Deque<SpilledBatch> waiting = new ArrayDeque<>();
+    private @Nullable SpilledBatch current;
     private RowSource leftRows = RowSource.NONE;
     private long reserved;
     private boolean hasNull;
@@ -172,7 +168,7 @@ final class HashJoinBatches {
                 split(row, leftKeys, keepsLeft, lefts);
             }
             for (int i = 0; i < HashPartitions.count(); i++) {
-                waiting.push(new Batch(lefts.take(i), rights.take(i), level + 1));
+                waiting.push(new SpilledBatch(lefts.take(i), rights.take(i), level + 1));
             }
         }
     }
@@ -218,7 +214,7 @@ final class HashJoinBatches {
     void clear() {
         closeCurrent();
         for (var batch : waiting) {
-            close(batch);
+            batch.close();
         }
         waiting.clear();
         if (!isShared) {
@@ -230,17 +226,8 @@ final class HashJoinBatches {
 
     private void closeCurrent() {
         if (current != null) {
-            close(current);
+            current.close();
             current = null;
-        }
-    }
-
-    private static void close(Batch batch) {
-        if (batch.left() != null) {
-            batch.left().close();
-        }
-        if (batch.right() != null) {
-            batch.right().close();
         }
     }
 }

@@ -5,7 +5,6 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.HashPartitions;
 import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
-import dev.mainstay.sql.execute.store.SpillFile;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.SetOperator;
 import java.util.ArrayDeque;
@@ -22,9 +21,6 @@ final class SetOpRows implements Rows {
     /// Replaces the count of a row that was returned and must not be returned again.
     private static final long RETURNED = -1;
 
-    /// A batch that waits for its turn. Right rows have their count as an extra column.
-    private record Batch(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
-
     private final Execution execution;
     private final boolean isIntersect;
     private final boolean isAll;
@@ -32,9 +28,12 @@ final class SetOpRows implements Rows {
     private final Rows left;
     private final Rows right;
     private final KeyTable table;
-    private final Deque<Batch> waiting = new ArrayDeque<>();
+
+    /// The right rows of a batch have their count as an extra column.
+    private final Deque<SpilledBatch> waiting = new ArrayDeque<>();
+
     private long[] counts = new long[FIRST_SIZE];
-    private @Nullable Batch current;
+    private @Nullable SpilledBatch current;
     private RowSource leftRows = RowSource.NONE;
     private int level;
     private boolean hasBegun;
@@ -121,7 +120,7 @@ final class SetOpRows implements Rows {
                 lefts.add(table.hash(row), row);
             }
             for (int i = 0; i < HashPartitions.count(); i++) {
-                waiting.push(new Batch(lefts.take(i), rights.take(i), level + 1));
+                waiting.push(new SpilledBatch(lefts.take(i), rights.take(i), level + 1));
             }
         }
         leftRows = RowSource.NONE;
@@ -173,17 +172,8 @@ final class SetOpRows implements Rows {
 
     private void closeCurrent() {
         if (current != null) {
-            close(current);
+            current.close();
             current = null;
-        }
-    }
-
-    private static void close(Batch batch) {
-        if (batch.left() != null) {
-            batch.left().close();
-        }
-        if (batch.right() != null) {
-            batch.right().close();
         }
     }
 
@@ -199,7 +189,7 @@ final class SetOpRows implements Rows {
 
     private void end() {
         closeCurrent();
-        waiting.forEach(SetOpRows::close);
+        waiting.forEach(SpilledBatch::close);
         waiting.clear();
         clear();
         level = 0;

@@ -6,7 +6,7 @@
 /// - Row by row: [ProjectRows], [ProjectSetRows], [FilterRows], [OneTimeFilterRows], [LimitRows],
 ///   [UniqueRows].
 /// - Joins: [NestedLoopRows], [OuterLoopRows], [HashJoinRows], [HashJoinBatches], [MergeJoinRows],
-///   [RowSource].
+///   [RowSource], [SpilledBatch].
 /// - Sorting and caching: [SortRows], [IncrementalSortRows], [MaterializeRows], [SharedRows],
 ///   [MemoizeRows].
 /// - Set operations: [AppendRows], [MergeAppendRows], [SetOpRows], [RecursiveRows], [WorkTable],

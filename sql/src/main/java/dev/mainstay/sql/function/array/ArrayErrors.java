@@ -2,7 +2,6 @@ package dev.mainstay.sql.function.array;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.PgArray;
 
 /// The errors of the array functions.
@@ -20,10 +19,6 @@ final class ArrayErrors {
     static SqlException incompatible(String detail) {
         return SqlErrors.arraySubscript("cannot concatenate incompatible arrays")
                 .withDetail(detail);
-    }
-
-    static SqlException tooManyDimensions(int dimensions) {
-        return ValueErrors.tooManyDimensions(dimensions, MAX_DIMENSIONS);
     }
 
     static SqlException tooLarge() {

@@ -139,7 +139,7 @@ public final class ElementFunctions {
         }
         int[] lengths = numbers(dimensions, "Dimension array must be one dimensional.");
         if (lengths.length > ArrayErrors.MAX_DIMENSIONS) {
-            throw ArrayErrors.tooManyDimensions(lengths.length);
+            throw ValueErrors.tooManyDimensions(lengths.length, ArrayErrors.MAX_DIMENSIONS);
         }
         int[] lowerBounds = new int[lengths.length];
         Arrays.fill(lowerBounds, 1);

@@ -1,9 +1,10 @@
 package dev.mainstay.sql.function.cluster;
 
+import static dev.mainstay.sql.function.cluster.MemberFunctions.cluster;
+
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
-import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
@@ -82,10 +83,6 @@ public final class ControlFunctions {
         private PgRecord end() {
             return new PgRecord(Oids.RECORD, types, fields.toArray());
         }
-    }
-
-    private static Cluster cluster(CallSite call) {
-        return call.env().engine().cluster();
     }
 
     private static Object value(@Nullable Object argument) {

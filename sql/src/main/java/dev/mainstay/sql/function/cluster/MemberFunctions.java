@@ -34,7 +34,7 @@ public final class MemberFunctions {
                 .rows("ha_verify_replicas", (call, _) -> verify(call));
     }
 
-    private static Cluster cluster(CallSite call) {
+    static Cluster cluster(CallSite call) {
         return call.env().engine().cluster();
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.cluster;
 
 import static dev.mainstay.sql.function.StrictArguments.bool;
 import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.cluster.MemberFunctions.cluster;
 
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
@@ -50,10 +51,6 @@ public final class RecoveryFunctions {
                 .zero("pg_switch_wal", RecoveryFunctions::switchSegment)
                 .one("pg_create_restore_point", RecoveryFunctions::createRestorePoint)
                 .two("pg_backup_start", (call, _, _) -> onLeader(call, "pg_backup_start"));
-    }
-
-    private static Cluster cluster(CallSite call) {
-        return call.env().engine().cluster();
     }
 
     private static boolean isInRecovery(CallSite call) {

@@ -1,11 +1,12 @@
 package dev.mainstay.sql.function.search;
 
 import static dev.mainstay.sql.function.search.WordCharacters.isAsciiLetterOrDigit;
-import static dev.mainstay.sql.function.search.WordCharacters.isDigit;
+import static dev.mainstay.sql.type.Ascii.isDigit;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.kind.TokenType;
+import dev.mainstay.sql.type.Ascii;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class AddressScanner {
         chainEnd = firstSign;
         while (peek(chainEnd) == '@' && isAsciiLetterOrDigit(peek(chainEnd + 1))) {
             int start = chainEnd + 1;
-            int digitsEnd = WordCharacters.skip(text, start, WordCharacters::isDigit);
+            int digitsEnd = WordCharacters.skip(text, start, Ascii::isDigit);
             var labels = labels(start);
             if (labels.hostEnd < 0 || (digitsEnd > start && exponent(digitsEnd) >= 0)) {
                 break;
@@ -88,7 +89,7 @@ final class AddressScanner {
     int exponent(int start) {
         int digits = peek(start + 1) == '+' || peek(start + 1) == '-' ? start + 2 : start + 1;
         boolean isExponent = (peek(start) == 'e' || peek(start) == 'E') && isDigit(peek(digits));
-        return isExponent ? WordCharacters.skip(text, digits, WordCharacters::isDigit) : -1;
+        return isExponent ? WordCharacters.skip(text, digits, Ascii::isDigit) : -1;
     }
 
     private Labels labels(int start) {
@@ -96,7 +97,7 @@ final class AddressScanner {
         int end = WordCharacters.skip(text, start, WordCharacters::isAsciiLetterOrDigit);
         while (".-_".indexOf(peek(end)) >= 0 && isAsciiLetterOrDigit(peek(end + 1))) {
             int separator = end;
-            int lettersEnd = WordCharacters.skip(text, end + 1, WordCharacters::isAsciiLetter);
+            int lettersEnd = WordCharacters.skip(text, end + 1, Ascii::isLetter);
             end = WordCharacters.skip(text, lettersEnd, WordCharacters::isAsciiLetterOrDigit);
             if (peek(separator) == '.' && end == lettersEnd && end - separator > 2) {
                 hostEnd = end;
@@ -107,7 +108,7 @@ final class AddressScanner {
 
     private int port(int hostEnd) {
         return peek(hostEnd) == ':' && isDigit(peek(hostEnd + 1))
-                ? WordCharacters.skip(text, hostEnd + 1, WordCharacters::isDigit)
+                ? WordCharacters.skip(text, hostEnd + 1, Ascii::isDigit)
                 : hostEnd;
     }
 

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.function.search;
 
-import static dev.mainstay.sql.function.search.WordCharacters.isAsciiLetter;
 import static dev.mainstay.sql.function.search.WordCharacters.isSpace;
 
 import dev.mainstay.sql.type.Ascii;
@@ -48,7 +47,7 @@ final class MarkupScanner {
                 || text.startsWith("<?x", start)) {
             return attributes(start + 3);
         }
-        boolean isClosing = peek(start + 1) == '/' && isAsciiLetter(peek(start + 2));
+        boolean isClosing = peek(start + 1) == '/' && Ascii.isLetter(peek(start + 2));
         if (!isClosing && !isNameStart(peek(start + 1))) {
             return -1;
         }
@@ -87,7 +86,7 @@ final class MarkupScanner {
     }
 
     private static boolean isNameStart(int c) {
-        return isAsciiLetter(c) || c == ':' || c == '_';
+        return Ascii.isLetter(c) || c == ':' || c == '_';
     }
 
     private static boolean isInName(int c) {

@@ -1,12 +1,13 @@
 package dev.mainstay.sql.function.search;
 
-import static dev.mainstay.sql.function.search.WordCharacters.isDigit;
 import static dev.mainstay.sql.function.search.WordCharacters.isLetter;
 import static dev.mainstay.sql.function.search.WordCharacters.isLetterOrDigit;
 import static dev.mainstay.sql.function.search.WordCharacters.isMark;
+import static dev.mainstay.sql.type.Ascii.isDigit;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.kind.TokenType;
+import dev.mainstay.sql.type.Ascii;
 import java.util.ArrayDeque;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +108,7 @@ final class TextParser {
     }
 
     private Token word() {
-        int end = skip(at, WordCharacters::isAsciiLetter);
+        int end = skip(at, Ascii::isLetter);
         var token = end == at ? null : addresses.hostOrEmail(at);
         if (token != null) {
             return token;
@@ -150,7 +151,7 @@ final class TextParser {
 
     /// Returns true at a part of a hyphenated word, which is a word but not a number.
     private boolean isPart(int start) {
-        return isLetterOrDigit(peek(start)) && isInWord(peek(skip(start, WordCharacters::isDigit)));
+        return isLetterOrDigit(peek(start)) && isInWord(peek(skip(start, Ascii::isDigit)));
     }
 
     private @Nullable Token hyphenatedPart() {
@@ -184,7 +185,7 @@ final class TextParser {
     }
 
     private Token unsigned() {
-        int end = skip(at, WordCharacters::isDigit);
+        int end = skip(at, Ascii::isDigit);
         var token = token(TokenType.SFLOAT, addresses.exponent(end));
         if (token == null) {
             token = addresses.hostOrEmail(at);
@@ -200,7 +201,7 @@ final class TextParser {
 
     /// Reads a number with a sign. The sign before a version is a blank.
     private Token signed() {
-        var token = number(TokenType.INT, skip(at + 1, WordCharacters::isDigit));
+        var token = number(TokenType.INT, skip(at + 1, Ascii::isDigit));
         return token.type == TokenType.VERSION ? new Token(TokenType.BLANK, at, at + 1) : token;
     }
 
@@ -209,7 +210,7 @@ final class TextParser {
         int end = digitsEnd;
         int dots = 0;
         for (; peek(end) == '.' && isDigit(peek(end + 1)); dots++) {
-            end = skip(end + 1, WordCharacters::isDigit);
+            end = skip(end + 1, Ascii::isDigit);
         }
         if (dots > 1) {
             return new Token(TokenType.VERSION, at, end);

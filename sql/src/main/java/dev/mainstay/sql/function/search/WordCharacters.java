@@ -32,25 +32,17 @@ public final class WordCharacters {
         return index;
     }
 
-    static boolean isAsciiLetter(int c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    }
-
-    static boolean isDigit(int c) {
-        return c >= '0' && c <= '9';
-    }
-
     static boolean isAsciiLetterOrDigit(int c) {
-        return isAsciiLetter(c) || isDigit(c);
+        return Ascii.isLetter(c) || Ascii.isDigit(c);
     }
 
     /// Returns true for letters, and for the digits of other scripts.
     static boolean isLetter(int c) {
-        return c < 0x80 ? isAsciiLetter(c) : Character.isAlphabetic(c) || Character.isDigit(c);
+        return c < 0x80 ? Ascii.isLetter(c) : Character.isAlphabetic(c) || Character.isDigit(c);
     }
 
     public static boolean isLetterOrDigit(int c) {
-        return isDigit(c) || isLetter(c);
+        return Ascii.isDigit(c) || isLetter(c);
     }
 
     /// Returns true for a combining character, which continues a word but cannot begin one.

@@ -31,20 +31,12 @@ public final class BitFunctions {
                 .one("bitlength", (_, a) -> bits(a).length())
                 .one("#1812", (_, a) -> bits(a).length())
                 .one("bitoctetlength", (_, a) -> bits(a).bytes().length)
-                .one("bit_bit_count", (_, a) -> count(bits(a)))
+                .one("bit_bit_count", (_, a) -> ByteFunctions.bitCount(bits(a).bytes()))
                 .two("bitcat", (_, a, b) -> concat(bits(a), bits(b)))
                 .two("bitposition", (_, a, b) -> position(bits(a), bits(b)));
         registerLogic(builtins);
         registerNumbers(builtins);
         registerParts(builtins);
-    }
-
-    private static long count(BitString value) {
-        long count = 0;
-        for (byte b : value.bytes()) {
-            count += Integer.bitCount(b & 0xFF);
-        }
-        return count;
     }
 
     /// Bits `start` to `end` of a value.

@@ -19,16 +19,16 @@ public final class ByteFunctions {
     public static void register(Builtins builtins) {
         builtins.one("byteaoctetlen", (_, a) -> bytes(a).length())
                 .one("#1810", (_, a) -> 8 * bytes(a).length())
-                .one("bytea_bit_count", (_, a) -> bitCount(bytes(a)))
+                .one("bytea_bit_count", (_, a) -> bitCount(bytes(a).bytes()))
                 .two("byteacat", (_, a, b) -> concat(bytes(a).bytes(), bytes(b).bytes()))
                 .two("byteapos", (_, a, b) -> position(bytes(a).bytes(), bytes(b).bytes()));
         registerParts(builtins);
         registerBits(builtins);
     }
 
-    private static long bitCount(Bytes value) {
+    static long bitCount(byte[] bytes) {
         long count = 0;
-        for (byte b : value.bytes()) {
+        for (byte b : bytes) {
             count += Integer.bitCount(b & 0xFF);
         }
         return count;

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.plan.explain;
 
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.type.BooleanOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ public record ExplainOptions(Map<String, Boolean> flags, Format format) {
             throw SqlErrors.syntax("unrecognized EXPLAIN option \"" + name + "\"");
         }
         var more = new HashMap<>(flags);
-        more.put(name, isOn(name, value));
+        more.put(name, BooleanOption.isOn(name, value));
         return new ExplainOptions(Map.copyOf(more), format);
     }
 
@@ -87,14 +87,6 @@ public record ExplainOptions(Map<String, Boolean> flags, Format format) {
 
     boolean hasSummary() {
         return flags.getOrDefault("summary", isAnalyze());
-    }
-
-    private static boolean isOn(String name, @Nullable String value) {
-        return switch (value == null ? "on" : value.toLowerCase(Locale.ROOT)) {
-            case "on", "true", "1" -> true;
-            case "off", "false", "0" -> false;
-            default -> throw StatementErrors.needsBoolean(name);
-        };
     }
 
     private static Format format(@Nullable String value) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.Ascii.isDigit;
-import static dev.mainstay.sql.type.time.DateTimeTokens.isLetter;
+import static dev.mainstay.sql.type.Ascii.isLetter;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Formats.DateOrder;

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.Ascii.isDigit;
+import static dev.mainstay.sql.type.Ascii.isLetter;
 
 import dev.mainstay.sql.type.Ascii;
 import org.jspecify.annotations.Nullable;
@@ -179,10 +180,6 @@ final class DateTimeTokens {
         } else {
             throw DateTimeParseError.format();
         }
-    }
-
-    static boolean isLetter(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
     }
 
     private static String lower(String text) {
