@@ -3,7 +3,6 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
-import dev.mainstay.consensus.ReplicatedLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;

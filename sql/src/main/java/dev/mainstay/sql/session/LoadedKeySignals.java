@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.txn.LoadLocks;
-import dev.mainstay.sql.txn.owner.LoadedKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

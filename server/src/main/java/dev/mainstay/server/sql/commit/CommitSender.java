@@ -9,7 +9,6 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.sql.txn.store.CommitCommands;
 import dev.mainstay.sql.txn.store.InternalCommits;
-import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits.Author;

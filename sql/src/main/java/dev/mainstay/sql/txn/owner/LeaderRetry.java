@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn.owner;
 
 import dev.mainstay.sql.error.StatementErrors;
-import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockTable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
