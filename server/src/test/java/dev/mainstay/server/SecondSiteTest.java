@@ -82,6 +82,7 @@ class SecondSiteTest {
         for (var node : nodes) {
             node.awaitSql(VALUES, "1");
             awaitStatus(primary, "standbys", standbys -> standbys.contains(node.address()));
+            awaitStatus(node, "is_live", "true"::equals);
         }
         return nodes;
     }

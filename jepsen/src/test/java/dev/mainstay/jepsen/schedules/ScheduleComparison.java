@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
 /// difference is a serialization failure, Mainstay runs the remaining steps alone, and what it has
 /// committed must have a serial order.
 final class ScheduleComparison {
+    /// The statements that change rows of the table `part`, also by a cascade from `kind`.
+    private static final Pattern WRITE_OF_PARTITIONS =
+            Pattern.compile("^(update|delete from) (part|kind) ");
+
     private static final Pattern DDL = Pattern.compile("(create or replace|create|alter|drop) ");
     private static final Pattern OBJECT_DDL =
             Pattern.compile(DDL + "(schema|type|domain|function) ");
@@ -61,6 +65,7 @@ final class ScheduleComparison {
 
     private boolean hasWaited;
     private boolean hasSentObjectDdl;
+    private boolean hasSentAttach;
 
     /// A choice that the servers have had, and whose effect may show at any later step.
     private Optional<Accepted> earlierChoice = Optional.empty();
@@ -131,6 +136,7 @@ final class ScheduleComparison {
                 hasReleased.remove(step.session());
             }
             hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
+            hasSentAttach |= step.text().contains("attach partition loose");
             transcript.append(step).append('\n');
         });
         return next;
@@ -339,6 +345,12 @@ final class ScheduleComparison {
                 return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
             }
             var statement = latestStep(session).text();
+            if (other.isError("40001")
+                    && hasSentAttach
+                    && history.overlapsCommit(session)
+                    && WRITE_OF_PARTITIONS.matcher(statement).find()) {
+                return Optional.of(Accepted.STRICTER_AFTER_REWRITE);
+            }
             if (one.isError("23505")
                     && one.message().contains("constraint \"pg_")
                     && (other.status().startsWith("ERROR 42")

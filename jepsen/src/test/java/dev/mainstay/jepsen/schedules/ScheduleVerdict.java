@@ -47,6 +47,9 @@ sealed interface ScheduleVerdict {
 
         /// Mainstay refused a scan after the insert of a key that was freed after the snapshot.
         STRICTER_REUSE_OF_KEY,
+        /// Mainstay refused a write under a fixed snapshot after ATTACH PARTITION had added the
+        /// primary key to a table, which rewrites the table.
+        STRICTER_AFTER_REWRITE,
         /// Mainstay failed a SERIALIZABLE transaction with 40001 where PostgreSQL did not.
         STRICTER_SERIALIZABLE,
         /// PostgreSQL failed a SERIALIZABLE transaction at a step that Mainstay let pass.

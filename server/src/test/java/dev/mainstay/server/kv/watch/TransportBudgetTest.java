@@ -89,7 +89,8 @@ class TransportBudgetTest {
         var clients = clients(2);
         clients.forEach(client -> client.hears(LARGE));
         clients.forEach(Client::reads);
-        assertThat(later.poll(3 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isNull();
+        // Longer than both clients have for reading, which grows with the size of the response.
+        assertThat(later.poll(1, TimeUnit.SECONDS)).isNull();
 
         var other = new Client();
         other.hears(LARGE);

@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.AlterTableCmd.DetachPartition;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
 import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -75,6 +76,11 @@ public final class ConcurrentDetach {
 
     /// Runs a DETACH PARTITION without CONCURRENTLY, or the first phase of one with it.
     void begin(Relation parent, DetachPartition action) {
+        if (action.concurrent()
+                && InheritanceTree.defaultPartition(ddl.view(), parent).isPresent()) {
+            throw SqlErrors.wrongState(
+                    "cannot detach partitions concurrently when a default partition exists");
+        }
         var partition = new PartitionDdl(ddl).partition(parent, action.name());
         boolean isDetaching = partition.inheritance().isDetaching();
         if (action.concurrent()) {
@@ -109,10 +115,6 @@ public final class ConcurrentDetach {
 
     private void mark(Relation parent, Relation partition) {
         for (var other : ddl.view().children(parent.oid())) {
-            if (requireNonNull(other.inheritance().bound()).isDefault()) {
-                throw SqlErrors.wrongState(
-                        "cannot detach partitions concurrently when a default partition exists");
-            }
             if (other.inheritance().isDetaching()) {
                 throw unfinished(
                         "partition \"%s\" already pending detach in partitioned table \"%s.%s\""
