@@ -18,8 +18,10 @@ import java.util.function.Supplier;
 public final class SqlThreads {
 
     /// Holds the deepest value and definition that `Nesting` allows, below the deepest calls of
-    /// functions, in the interpreter. A thread takes memory only for the part that it has used.
-    private static final long STACK_BYTES = 16 << 20;
+    /// functions. The first compiler's frames can be larger than the interpreter's, and grow with
+    /// what it inlines, so half of the stack is a reserve. A thread takes memory only for the part
+    /// that it has used.
+    private static final long STACK_BYTES = 32 << 20;
 
     private static final String IDLE = "sql-idle";
     private static final ExecutorService POOL =
