@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.mainstay.sql.setting.SettingList;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,6 +21,20 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigLoader {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+
+    /// The settings that take the place of PostgreSQL's parameters.
+    private static final Map<String, String> COUNTERPARTS =
+            Map.of(
+                    "data_directory", "node.directory",
+                    "listen_addresses", "listen.host",
+                    "port", "listen.sql_port",
+                    "shared_buffers", "memory.total",
+                    "hba_file", "security.hba_file",
+                    "ssl", "security.tls.certificate",
+                    "ssl_cert_file", "security.tls.certificate",
+                    "ssl_key_file", "security.tls.key",
+                    "ssl_ca_file", "security.tls.client_ca",
+                    "ssl_crl_file", "security.tls.revoked");
 
     private final Path folder;
     private final Map<String, Object> values = new HashMap<>();
@@ -270,15 +285,25 @@ public final class ConfigLoader {
     private static NodeSetting known(String key, String origin) throws BadConfig {
         var setting = NodeSettings.all().get(key);
         if (setting == null) {
-            throw new BadConfig(
-                    "unknown setting %s%s; did you mean %s?"
-                            .formatted(
-                                    key,
-                                    origin,
-                                    EditDistance.nearest(key, NodeSettings.all().keySet())
-                                            .orElseThrow()));
+            throw new BadConfig("unknown setting " + key + origin + advice(key));
         }
         return setting;
+    }
+
+    /// Says what to do about an unknown name, which is often one of `postgresql.conf`.
+    private static String advice(String key) {
+        var parameter = SettingList.find(key);
+        if (parameter == null) {
+            return EditDistance.hint(key, NodeSettings.all().keySet())
+                    .orElse("; mainstay settings lists all settings");
+        } else if (COUNTERPARTS.containsKey(parameter.name())) {
+            return "; use " + COUNTERPARTS.get(parameter.name());
+        } else if (parameter.name().matches("archive_(mode|command|library)")) {
+            return "; use ALTER SYSTEM SET ha.archive";
+        }
+        return parameter.isSetByAlterSystem()
+                ? "; set this parameter in SQL, with ALTER SYSTEM"
+                : "; this parameter of PostgreSQL cannot be set in Mainstay";
     }
 
     private boolean has(String key) {

@@ -10,7 +10,7 @@ public final class EditDistance {
     private EditDistance() {}
 
     /// Returns the Levenshtein distance between two words.
-    public static int distance(String from, String to) {
+    private static int distance(String from, String to) {
         var row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {
             row[j] = j;
@@ -27,8 +27,12 @@ public final class EditDistance {
         return row[to.length()];
     }
 
-    /// Returns the closest of `known`; the first one in a tie.
-    public static Optional<String> nearest(String word, Collection<String> known) {
-        return known.stream().min(Comparator.comparingInt(name -> distance(word, name)));
+    /// Returns the end of a message that suggests the closest of `known`, unless `word` is too far
+    /// from all of them to be a typing error.
+    public static Optional<String> hint(String word, Collection<String> known) {
+        return known.stream()
+                .min(Comparator.comparingInt(name -> distance(word, name)))
+                .filter(name -> distance(word, name) <= 1 + word.length() / 4)
+                .map(name -> "; did you mean " + name + "?");
     }
 }

@@ -263,8 +263,7 @@ public final class NodeSettings {
                         "kv.request_bytes",
                         new SettingType.Bytes(KIB, 10 * MIB),
                         "1.5 MiB",
-                        "Largest key-value request. Set it to the same value on all"
-                                + " nodes, and do not raise it above 3 MiB during an upgrade."),
+                        "Largest key-value request. Set it to the same value on all nodes."),
                 of(
                         "kv.txn_ops",
                         new SettingType.Whole(1, 100_000),

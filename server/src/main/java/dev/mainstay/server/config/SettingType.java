@@ -110,7 +110,7 @@ sealed interface SettingType {
 
     /// Returns what a refusal says of the valid values.
     default String requirement() {
-        return "must be a %s, %s"
-                .formatted(this instanceof Bytes ? "number of bytes" : type(), range());
+        var noun = this instanceof Bytes ? "number of bytes" : type();
+        return "must be " + (this instanceof Text ? "" : "a " + noun + ", ") + range();
     }
 }

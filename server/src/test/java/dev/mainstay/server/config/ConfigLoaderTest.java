@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigLoaderTest {
 
@@ -72,6 +74,27 @@ class ConfigLoaderTest {
                 .hasMessageContaining("did you mean ha.election_timeout?");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    data_directory    | use node.directory
+                    Port              | use listen.sql_port
+                    shared_buffers    | use memory.total
+                    archive_command   | use ALTER SYSTEM SET ha.archive
+                    statement_timeout | set this parameter in SQL, with ALTER SYSTEM
+                    archive_timeout   | set this parameter in SQL, with ALTER SYSTEM
+                    ha.route          | set this parameter in SQL, with ALTER SYSTEM
+                    max_connections   | this parameter of PostgreSQL cannot be set in Mainstay
+                    include_dir       | mainstay settings lists all settings
+                    """)
+    void anUnknownKey_thatIsNoTypingError_saysWhatToDo(String key, String advice) {
+        assertRefused("node.name = n1\n" + key + " = 1")
+                .hasMessageStartingWith("unknown setting " + key)
+                .hasMessageEndingWith("; " + advice);
+    }
+
     @Test
     void aValueOutOfRange_namesKeyValueAndRange() {
         assertRefused("node.name = n1, ha.election_timeout = 10ms")
@@ -83,7 +106,8 @@ class ConfigLoaderTest {
         assertRefused("node.name = n1, kv.request_bytes = 1 GB")
                 .hasMessageContaining("kv.request_bytes")
                 .hasMessageContaining("number of bytes, 1 KiB to 10 MiB");
-        assertRefused("node.name = \"n 1\"").hasMessageContaining("letters, digits");
+        assertRefused("node.name = \"n 1\"")
+                .hasMessageContaining("must be 1 to 64 letters, digits");
     }
 
     @Test

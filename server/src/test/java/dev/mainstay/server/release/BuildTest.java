@@ -53,6 +53,12 @@ class BuildTest {
         assertThat(CHECKOUT.resolve("docs/reference/sdk.md"))
                 .content()
                 .contains("client:" + version);
+        var release = version.substring(0, version.lastIndexOf('.'));
+        for (var file : List.of("README.md", "docs/upgrade.md")) {
+            assertThat(CHECKOUT.resolve(file))
+                    .content()
+                    .contains("This is version " + release + ".");
+        }
     }
 
     @Test

@@ -242,7 +242,7 @@ public final class IndexUpgrade {
                 report.accept(" has the new form of keys");
             } else {
                 execute(catalog, "0", "REINDEX INDEX CONCURRENTLY " + name);
-                report.accept(" is rebuilt, and records its entries");
+                report.accept(" has been rebuilt");
             }
             return null;
         } catch (SqlException e) {

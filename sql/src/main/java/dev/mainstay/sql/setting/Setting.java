@@ -62,6 +62,15 @@ public record Setting(
         }
     }
 
+    /// Returns whether ALTER SYSTEM can set this parameter.
+    public boolean isSetByAlterSystem() {
+        return switch (context) {
+            case USER, SUPERUSER -> true;
+            case SIGHUP -> SettingList.CLUSTER_WIDE.contains(name) || name.startsWith("ha.");
+            case INTERNAL, POSTMASTER, BACKEND, SUPERUSER_BACKEND -> false;
+        };
+    }
+
     /// Returns true if the value is a list of identifiers, which are quoted where necessary.
     boolean isNameList() {
         return switch (name) {

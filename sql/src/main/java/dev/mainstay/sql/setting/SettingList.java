@@ -62,7 +62,7 @@ public final class SettingList {
                             + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
     /// The settings of the whole server that the cluster obeys. ALTER SYSTEM sets them.
-    public static final Set<String> CLUSTER_WIDE =
+    static final Set<String> CLUSTER_WIDE =
             Set.of(
                     "archive_timeout",
                     "autovacuum",

@@ -45,9 +45,6 @@ public final class UsageErrors {
     }
 
     private static String guess(String word, Collection<String> known) {
-        return EditDistance.nearest(word, known)
-                .filter(near -> EditDistance.distance(word, near) <= 1 + word.length() / 4)
-                .map(near -> "; did you mean " + near + "?")
-                .orElse("");
+        return EditDistance.hint(word, known).orElse("");
     }
 }

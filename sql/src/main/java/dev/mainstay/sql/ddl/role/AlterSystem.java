@@ -96,8 +96,7 @@ public final class AlterSystem {
         }
     }
 
-    /// Refuses parameters that ALTER SYSTEM cannot set. Of those with context SIGHUP, it can set
-    /// `ha.*` and the cluster-wide ones.
+    /// Refuses parameters that ALTER SYSTEM cannot set.
     private static void checkChangeable(Setting setting, String name) {
         if (Set.of("archive_mode", "archive_command", "archive_library").contains(setting.name())) {
             throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name())
@@ -105,20 +104,12 @@ public final class AlterSystem {
                             "ALTER SYSTEM SET ha.archive = 'file:///directory' turns archiving"
                                     + " on.");
         }
-        switch (setting.context()) {
-            case USER, SUPERUSER -> {}
-            case SIGHUP -> {
-                if (!SettingList.CLUSTER_WIDE.contains(setting.name())
-                        && !setting.name().startsWith("ha.")) {
-                    throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
-                }
-            }
-            case INTERNAL ->
-                    throw new SqlException(
-                            SqlState.CANT_CHANGE_RUNTIME_PARAM,
-                            "parameter \"" + name + "\" cannot be changed");
-            case POSTMASTER, BACKEND, SUPERUSER_BACKEND ->
-                    throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
+        if (setting.context() == Setting.Context.INTERNAL) {
+            throw new SqlException(
+                    SqlState.CANT_CHANGE_RUNTIME_PARAM,
+                    "parameter \"" + name + "\" cannot be changed");
+        } else if (!setting.isSetByAlterSystem()) {
+            throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
         }
     }
 }
