@@ -35,6 +35,26 @@ record ConfigFile(
         return parse(file, 0, warnings);
     }
 
+    /// Reads a file as versions up to 0.3 did, or returns null if they refused it. They skipped
+    /// relative includes when the file's name had no folder, and a lone CR ended no comment.
+    static @Nullable Config parsePlain(Path file) {
+        try {
+            // A pipe can be read only once.
+            var plain =
+                    Files.isRegularFile(file)
+                            ? ConfigFactory.parseFile(file.toFile()).resolve()
+                            : null;
+            return plain != null
+                            && plain.entrySet().stream()
+                                    .allMatch(
+                                            entry -> NodeSettings.all().containsKey(entry.getKey()))
+                    ? plain
+                    : null;
+        } catch (ConfigException _) {
+            return null;
+        }
+    }
+
     private static Config parse(Path file, int depth, Consumer<String> warnings) {
         if (depth > DEPTH_MAX) {
             throw new ConfigException.Generic(file + " includes itself");

@@ -63,14 +63,14 @@ public final class ConfigLoader {
 
     /// @param folder what a relative `node.directory` is relative to
     public static NodeConfig load(Config raw, Path folder) throws BadConfig {
-        return read(raw, folder, _ -> {}).build(null);
+        return read(raw, null, folder, _ -> {}).build(null);
     }
 
     /// Reads the archive's settings as given on a command line, without the rest of a
     /// configuration.
     public static ArchiveAccess archiveAccess(Map<String, String> settings) throws BadConfig {
         var raw = ConfigFactory.parseMap(settings, "--set");
-        return read(raw, Path.of("").toAbsolutePath(), ConfigLoader::printWarning).archive();
+        return read(raw, null, Path.of("").toAbsolutePath(), ConfigLoader::printWarning).archive();
     }
 
     /// Checks single settings, as given on a command line, without the rest of a configuration.
@@ -80,7 +80,9 @@ public final class ConfigLoader {
         for (var key : settings.keySet()) {
             var setting = known(key, "");
             var raw = ConfigFactory.parseMap(Map.of(key, settings.get(key)), "--set");
-            var value = new SettingReader(raw, Path.of("").toAbsolutePath(), _ -> {}).read(setting);
+            var value =
+                    new SettingReader(raw, null, Path.of("").toAbsolutePath(), _ -> {})
+                            .read(setting);
             var written = new WrittenValue(raw, key);
             // Without its quotes, `1GB` would be another number.
             checked.put(
@@ -95,7 +97,11 @@ public final class ConfigLoader {
     private static ConfigLoader read(Path file, Consumer<String> warnings) throws BadConfig {
         var folder = file.toAbsolutePath().normalize().resolveSibling("");
         try {
-            return read(ConfigFile.parse(file, warnings), folder, warnings);
+            return read(
+                    ConfigFile.parse(file, warnings),
+                    ConfigFile.parsePlain(file),
+                    folder,
+                    warnings);
         } catch (ConfigException.IO e) {
             var why = cause(e);
             var named = why.startsWith(file.toString()) ? why : file + ": " + why;
@@ -105,23 +111,25 @@ public final class ConfigLoader {
         }
     }
 
-    private static ConfigLoader read(Config raw, Path folder, Consumer<String> warnings)
+    private static ConfigLoader read(
+            Config raw, @Nullable Config plain, Path folder, Consumer<String> warnings)
             throws BadConfig {
         try {
             var loader = new ConfigLoader(folder);
-            loader.readAll(PeerSettings.joinList(raw.resolve()), warnings);
+            loader.readAll(PeerSettings.joinList(raw.resolve()), plain, warnings);
             return loader;
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new BadConfig(firstLine(e));
         }
     }
 
-    private void readAll(Config config, Consumer<String> warnings) throws BadConfig {
+    private void readAll(Config config, @Nullable Config plain, Consumer<String> warnings)
+            throws BadConfig {
         for (var entry : config.entrySet()) {
             var key = String.join(".", ConfigUtil.splitPath(entry.getKey()));
             known(key, " (" + entry.getValue().origin().description() + ")");
         }
-        var reader = new SettingReader(config, folder, warnings);
+        var reader = new SettingReader(config, plain, folder, warnings);
         for (var setting : NodeSettings.all().values()) {
             if (config.hasPath(setting.key())) {
                 values.put(setting.key(), reader.read(setting));

@@ -3,6 +3,7 @@ package dev.mainstay.server.config;
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,11 +20,11 @@ final class ConfigSyntax {
     private static final Pattern STRING_OR_SUBSTITUTION =
             Pattern.compile("(?s)\"\"\".*?\"{3,}|\"(?:[^\"\\\\\\n]|\\\\.)*+\"|\\$\\{[^}\\n]*}");
     private static final Pattern INCLUDE =
-            Pattern.compile("include(_if_exists)?\\h*=?\\h*(" + WrittenValue.QUOTED + ")");
+            Pattern.compile("(?i)include(_if_exists)?\\h*=?\\h*(" + WrittenValue.QUOTED + ")");
 
     /// A name that its value follows without `=`, as PostgreSQL allows.
     private static final Pattern NAME_BEFORE_VALUE =
-            Pattern.compile("(?!include\\b)[\\w.]++(?=\\h++(?![=:{#\\n]|\\+=|//)\\S)");
+            Pattern.compile("(?i)(?!include\\b)[\\w.]++(?=\\h++(?![=:{#\\n]|\\+=|//)\\S)");
 
     private static final Pattern NAME = Pattern.compile("[\\w.(-]+");
     private static final Pattern QUOTED =
@@ -113,12 +114,15 @@ final class ConfigSyntax {
             at = include.end();
             return true;
         }
-        if (copy(NAME_BEFORE_VALUE)) {
+        int start = at;
+        boolean lacksEquals = end(NAME_BEFORE_VALUE, at) > at;
+        at = end(NAME, at);
+        hocon.append(text.substring(start, at).toLowerCase(Locale.ROOT));
+        if (lacksEquals) {
             hocon.append('=');
             position = Position.VALUE_START;
-            return true;
         }
-        return copy(NAME);
+        return at > start;
     }
 
     private boolean value() {

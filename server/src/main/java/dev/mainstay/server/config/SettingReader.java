@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// node's data or key may therefore be at the misread path. That path then stays in use: an empty
 /// node in the intended folder would look like the loss of all data.
 ///
+/// @param plain the [earlier reading][ConfigFile#parsePlain] of the whole file, if there is one
 /// @param folder where relative paths start
-record SettingReader(Config config, Path folder, Consumer<String> warnings) {
+record SettingReader(
+        Config config, @Nullable Config plain, Path folder, Consumer<String> warnings) {
 
     /// Returns the validated value of a setting that is set.
     Object read(NodeSetting setting) throws BadConfig {
@@ -61,7 +63,12 @@ record SettingReader(Config config, Path folder, Consumer<String> warnings) {
     }
 
     private String path(NodeSetting setting, WrittenValue written) throws BadConfig {
-        var used = usedPath(setting.key(), written.hoconText());
+        var key = setting.key();
+        var earlier =
+                plain == null
+                        ? written.hoconText()
+                        : plain.hasPath(key) ? plain.getString(key) : setting.defaultValue();
+        var used = usedPath(key, earlier);
         String advice;
         try {
             var text = (String) valid(setting.kind(), written);
@@ -69,6 +76,10 @@ record SettingReader(Config config, Path folder, Consumer<String> warnings) {
                 throw written.refusal("~ is not expanded; write the whole path");
             } else if (text.contains("\uFFFD")) {
                 throw written.refusal("the path is not in UTF-8; save the file as UTF-8");
+            } else if (!written.isQuoted()
+                    && Stream.of(text.split("\\h"))
+                            .anyMatch(word -> !word.equals(text) && beginsLine(word))) {
+                throw written.refusal("the value is missing, or runs into the next setting");
             }
             var meant = folder.resolve(text).normalize();
             if (used == null || used.equals(meant)) {
@@ -88,10 +99,14 @@ record SettingReader(Config config, Path folder, Consumer<String> warnings) {
                         .formatted(
                                 written,
                                 used,
-                                setting.key(),
+                                key,
                                 ConfigUtil.quoteString(used.toString()),
                                 advice));
         return used.toString();
+    }
+
+    private static boolean beginsLine(String word) {
+        return word.matches("include(_if_exists)?") || NodeSettings.all().containsKey(word);
     }
 
     /// Returns the path that HOCON's reading names, if a node's data or the setting's file is

@@ -71,7 +71,9 @@ sealed interface SettingType {
             var value = flag == null ? text : flag.toString();
             return value.matches(pattern) ? value : null;
         }
-        var hocon = readNumber(text, false);
+        // HOCON takes Java's literals `7d`, `7f` and `NaN` for plain numbers.
+        boolean isJava = !(this instanceof Time) && text.matches(".*([\\d.][dDfF]|NaN)\\s*");
+        var hocon = isQuoted && isJava ? null : readNumber(text, false);
         var postgres = readNumber(text, true);
         return hocon == null || (isQuoted && postgres != null) ? postgres : hocon;
     }

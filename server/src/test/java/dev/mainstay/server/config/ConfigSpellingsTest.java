@@ -47,6 +47,8 @@ class ConfigSpellingsTest {
         assertDirectory("node.directory = 'a#b, {c} \"d\" ${e}//f'", "a#b, {c} \"d\" ${e}/f");
         assertDirectory("node { directory = 'x', name = 'b' }", "x");
         assertDirectory("node.directory =\n  'x'", "x");
+        assertDirectory("Node.Directory 'X'\nINCLUDE_IF_EXISTS 'none'", "X");
+        assertDirectory("NODE { DIRECTORY = Include }", "Include");
         assertDirectory("node.name = 'b'\nnode.directory = /srv/${node.name}/x", "/srv/b/x");
         assertThat(load("cluster.peers = ['a:1', b:2]").cluster().peers())
                 .hasToString("[a:1, b:2]");
@@ -81,6 +83,11 @@ class ConfigSpellingsTest {
         assertRefused("node.directory = $HOME/data", "$");
         assertRefused("node.directory =\nlisten.sql_port = 1", "=");
         assertRefused("node.directory =\nlisten.sql_port=1", "=");
+        assertRefused("node.directory = # none\nlisten.sql_port 1", "the value is missing");
+        assertRefused("node.directory =\ninclude 'more.conf'", "the value is missing");
+        assertRefused("node.directory data listen.sql_port 1", "runs into the next setting");
+        assertRefused("log.kept_entries = '7d'", "must be a number");
+        assertRefused("disk.reserve = 'NaN'", "must be a number");
         assertRefused("security.insecure = o", "true or false");
         assertRefused("memory.total = '4 GX'", "memory.total = '4 GX'");
         var latin = Files.writeString(folder.resolve("l"), "node.directory = é", ISO_8859_1);
@@ -231,6 +238,31 @@ class ConfigSpellingsTest {
                     .asString()
                     .contains("node.conf: 2", "Write node.directory = \"" + used + "\"");
         }
+    }
+
+    @Test
+    void dataBesideASettingThatHoconSkipped_staysInUse_withAWarning() throws Exception {
+        var used = Files.createDirectories(folder.resolve("data"));
+        Files.createFile(used.resolve("identity"));
+        var more = Files.writeString(folder.resolve("more.conf"), "node.directory = other");
+        // HOCON finds no included file beside a `node.conf` whose name has no folder.
+        var bare = Files.createTempFile(Path.of(""), "node", ".conf");
+        try {
+            Files.writeString(
+                    bare,
+                    "node.name = a\ninclude \"%s\""
+                            .formatted(Path.of("").toAbsolutePath().relativize(more)));
+
+            assertThat(ConfigFile.parse(bare, warnings::add).hasPath("node.directory")).isTrue();
+            assertThat(ConfigFile.parsePlain(bare))
+                    .isEqualTo(ConfigFactory.parseString("node.name = a"));
+        } finally {
+            Files.delete(bare);
+        }
+        assertThat(load("# old\rnode.directory = other").directory()).isEqualTo(used);
+        assertThat(warnings).singleElement().asString().contains(used + " stays in use");
+        assertDirectory("include \"more.conf\"", "other");
+        assertDirectory("include_if_exists = 'more.conf'", "other");
     }
 
     @Test
