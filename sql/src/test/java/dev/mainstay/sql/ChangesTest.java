@@ -213,6 +213,16 @@ class ChangesTest {
     }
 
     @Test
+    void aWait_countsTheMonthsOfItsInterval() {
+        var begin = position();
+        ask("set statement_timeout = 200");
+        for (var wait : new String[] {"1 month", "178000000 years"}) {
+            assertThat(ask("select * from ha.changes('%s', null, '%s')".formatted(begin, wait)))
+                    .contains("57014");
+        }
+    }
+
+    @Test
     void aReader_waitsForWhatComes() throws Exception {
         ask("create table t (a int); create table other (a int)");
         var begin = position();

@@ -141,9 +141,6 @@ public final class SettingUnits {
     /// fraction is rounded to the next smaller unit: 30.1GB becomes a whole number of megabytes.
     private static double toBase(double number, String unit, String base) {
         double value = number * factor(unit, base);
-        if (value == Math.rint(value)) {
-            return value;
-        }
         var names = isMemory(base) ? MEMORY : TIME;
         for (int i = 0; i + 1 < names.length; i++) {
             if (names[i].equals(unit)) {

@@ -16,9 +16,14 @@ import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /// The actions of ALTER COLUMN that do not touch rows: defaults, identity and storage settings.
 final class ColumnActions {
+
+    /// The letters of `attstorage`.
+    private static final Map<String, String> STORAGES =
+            Map.of("plain", "p", "external", "e", "extended", "x", "main", "m");
 
     private final AlterTableState table;
     private final DdlStatement ddl;
@@ -37,19 +42,12 @@ final class ColumnActions {
                     set(
                             table.column(String.valueOf(name)),
                             "statistics",
-                            value < 0 ? null : "" + value);
-            case AlterTableCmd.SetStorage(var name, var storage) -> {
-                var letter = storage.toLowerCase(Locale.ROOT).charAt(0);
-                set(
-                        table.column(name),
-                        "storage",
-                        String.valueOf(letter == 'e' ? letter(storage) : letter));
+                            value < 0 ? null : "" + Math.min(value, 10_000));
+            case AlterTableCmd.SetStorage(var name, var storage) -> setStorage(name, storage);
+            case AlterTableCmd.SetCompression(var name, var method) -> {
+                var column = table.column(name);
+                set(column, "compression", ColumnDdl.compression(ddl, column.type(), method));
             }
-            case AlterTableCmd.SetCompression(var name, var method) ->
-                    set(
-                            table.column(name),
-                            "compression",
-                            method.equals("default") ? null : method);
             case AlterTableCmd.ColumnOptions(var name, var options, var isReset) -> {
                 var column = table.column(name);
                 table.draft.change(
@@ -66,9 +64,16 @@ final class ColumnActions {
         }
     }
 
-    /// Returns the `attstorage` letter of EXTERNAL or EXTENDED.
-    private static char letter(String storage) {
-        return storage.equalsIgnoreCase("extended") ? 'x' : 'e';
+    private void setStorage(String name, String storage) {
+        var letter = STORAGES.get(storage.toLowerCase(Locale.ROOT));
+        if (letter == null) {
+            throw SqlErrors.invalidParameter("invalid storage type \"" + storage + "\"");
+        }
+        var column = table.column(name);
+        if (!letter.equals("p")) {
+            ColumnDdl.requireToastable(ddl, column.type(), "can only have storage PLAIN");
+        }
+        set(column, "storage", letter);
     }
 
     private void set(

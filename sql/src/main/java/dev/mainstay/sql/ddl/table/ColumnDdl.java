@@ -25,6 +25,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,7 @@ public final class ColumnDdl {
             throw SqlErrors.notSupported("array of serial is not implemented")
                     .at(written.location() + 1);
         }
-        var compression = definition.compression();
+        var compression = compression(ddl, column.type(), definition.compression());
         if (compression != null) {
             column.settings(Map.of("compression", compression));
         }
@@ -105,13 +106,36 @@ public final class ColumnDdl {
         inherited.putLocal(column.build());
     }
 
+    /// Checks a compression method, and returns null for the default.
+    static @Nullable String compression(DdlStatement ddl, int type, @Nullable String method) {
+        if (method == null || method.equals("default")) {
+            return null;
+        }
+        requireToastable(ddl, type, "does not support compression");
+        if (!method.matches("pglz|lz4")) {
+            throw SqlErrors.invalidParameter("invalid compression method \"" + method + "\"");
+        }
+        return method;
+    }
+
+    static void requireToastable(DdlStatement ddl, int type, String otherwise) {
+        if (TypeStorage.of(type, ddl.view()).storage() == 'p') {
+            var name = new StoredSqlWriter(ddl).typeName(type);
+            throw SqlErrors.notSupported("column data type " + name + " " + otherwise);
+        }
+    }
+
+    /// Gives a column a type, with that type's storage and compression.
     void setType(
             RelationDraft table,
             ColumnBuilder column,
             TypeName written,
             @Nullable CollateClause collation) {
         var resolved = TypeResolver.resolve(written, ddl.view());
+        var settings = new LinkedHashMap<>(column.settings());
+        settings.keySet().removeAll(List.of("storage", "compression"));
         column.type(resolved.type())
+                .settings(settings)
                 .typmod(resolved.typmod())
                 .dimensions(written.arrayBounds().size());
         new ColumnTypes(ddl, table.rowType).check(column.name(), column.type());

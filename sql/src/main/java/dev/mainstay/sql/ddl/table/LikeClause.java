@@ -84,12 +84,13 @@ final class LikeClause {
                         .withCollation(column.collation())
                         .withDimensions(column.dimensions());
         var settings = new HashMap<>(column.settings());
-        if (!has(LikeOption.STORAGE)) {
-            settings.remove("storage");
-        }
-        if (!has(LikeOption.COMPRESSION)) {
-            settings.remove("compression");
-        }
+        settings.keySet()
+                .removeIf(name ->
+                        switch (name) {
+                            case "storage" -> !has(LikeOption.STORAGE);
+                            case "compression" -> !has(LikeOption.COMPRESSION);
+                            default -> true;
+                        });
         copy = copy.withSettings(Map.copyOf(settings));
         if (column.identity() != IdentityKind.NONE && has(LikeOption.IDENTITY)) {
             copy = copy.withIdentity(column.identity());

@@ -33,7 +33,9 @@ public final class ChangeFunctions {
         var tables = arguments[1] instanceof PgArray names ? names(names) : null;
         long wait =
                 arguments[2] instanceof Interval interval
-                        ? interval.micros() + interval.days() * DAY_MICROS
+                        ? (long)
+                                (interval.micros()
+                                        + (interval.months() * 30.0 + interval.days()) * DAY_MICROS)
                         : 0;
         long rows = arguments[3] instanceof Integer most ? most : Long.MAX_VALUE;
         return history(call).read(new ChangeHistory.Request(after, tables, wait, rows));
