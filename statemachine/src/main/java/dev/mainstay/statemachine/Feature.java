@@ -102,6 +102,9 @@ public enum Feature {
 
     /// An enum value keeps its former labels, by which older builds have stored it.
     FORMER_LABELS(4, "RENAME VALUE of an enum whose domain is stored in an array or a row"),
+
+    /// Values of type `aclitem` refer to a role by a key that a rename does not change.
+    ROLE_KEYS(4, "an aclitem that follows its role"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

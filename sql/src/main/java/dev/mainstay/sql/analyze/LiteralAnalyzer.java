@@ -18,7 +18,11 @@ final class LiteralAnalyzer {
         var session = analysis.context.formats();
         this.formats =
                 session.withNames(
-                        new RegTypeNames(analysis.catalog, analysis.searchPath, session.names()));
+                        new RegTypeNames(
+                                analysis.catalog,
+                                analysis.searchPath,
+                                session.names(),
+                                analysis.isStoredText()));
     }
 
     /// Returns the constant for a literal. A string still has the type `unknown`.

@@ -2,11 +2,14 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.catalog.TextSearchObject;
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Oids;
@@ -25,21 +28,37 @@ public final class RegTypeNames implements ObjectNames {
     private final CatalogView catalog;
     private final List<Integer> searchPath;
     private final ObjectNames session;
+    private final boolean isStoredSql;
 
     public RegTypeNames(CatalogView catalog) {
-        this(catalog, catalog.searchPath(), ObjectNames.NONE);
+        this(catalog, catalog.searchPath(), ObjectNames.NONE, false);
     }
 
-    /// @param session the delegate for domain checks
-    RegTypeNames(CatalogView catalog, List<Integer> searchPath, ObjectNames session) {
+    /// @param session the delegate for domain checks and notices
+    RegTypeNames(
+            CatalogView catalog,
+            List<Integer> searchPath,
+            ObjectNames session,
+            boolean isStoredSql) {
         this.catalog = catalog;
         this.searchPath = searchPath;
         this.session = session;
+        this.isStoredSql = isStoredSql;
     }
 
     @Override
     public void checkDomain(int domain, @Nullable Object value) {
         session.checkDomain(domain, value);
+    }
+
+    @Override
+    public AclItem.@Nullable Roles aclRoles() {
+        return isStoredSql ? null : new RoleKeys(catalog);
+    }
+
+    @Override
+    public void sendNotice(Notice notice) {
+        session.sendNotice(notice);
     }
 
     @Override

@@ -50,6 +50,7 @@ public final class CatalogCodec {
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
+            case RoleKey k -> to.uses(Feature.ROLE_KEYS, true).number(k.role()).text(k.text());
             case PgDatabase database -> database(to.uses(Feature.DATABASES, true), database);
             case Comment c ->
                     to.number(c.catalog())
@@ -127,6 +128,7 @@ public final class CatalogCodec {
             case CatalogPrefix.TYPE -> type(from);
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);
+            case CatalogPrefix.ROLE_KEY -> new RoleKey(from.number(), from.text());
             case CatalogPrefix.DATABASE -> database(from);
             case CatalogPrefix.COMMENT ->
                     Comment.fromStored(from.number(), from.number(), from.number(), from.text());

@@ -141,7 +141,12 @@ final class CatalogContents {
                 routineNames =
                         routineNames.with(new Listed(0, routine.name(), key), (Routine) value);
             }
-            case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> {}
+            case Comment _,
+                    Grants _,
+                    DefaultGrants _,
+                    RoleKey _,
+                    RoleMembership _,
+                    RoleSettings _ -> {}
             case Publication _, PublicationMember _, Subscription _ -> {}
             case UserOperator _, UserCast _ -> {}
 

@@ -32,6 +32,7 @@ public final class CatalogKeys {
         CatalogPrefix.GRANTS,
         CatalogPrefix.DATABASE,
         CatalogPrefix.COMMENT,
+        CatalogPrefix.ROLE_KEY,
         CatalogPrefix.ROLE_MEMBERSHIP,
         CatalogPrefix.ROLE_SETTINGS,
         CatalogPrefix.ROLE,
@@ -74,7 +75,10 @@ public final class CatalogKeys {
         var bytes = key.bytes();
         return switch (bytes[bytes[1] == CatalogPrefix.NAME ? 2 : 1]) {
             case CatalogPrefix.DATABASE, CatalogPrefix.ROLE, CatalogPrefix.SUBSCRIPTION -> true;
-            case CatalogPrefix.ROLE_MEMBERSHIP, CatalogPrefix.ROLE_SETTINGS -> true;
+            case CatalogPrefix.ROLE_KEY,
+                    CatalogPrefix.ROLE_MEMBERSHIP,
+                    CatalogPrefix.ROLE_SETTINGS ->
+                    true;
             case CatalogPrefix.COMMENT, CatalogPrefix.GRANTS -> {
                 int catalog = ByteBuffer.wrap(bytes).getInt(2);
                 yield catalog == BuiltInObjects.CLASS_ROLE

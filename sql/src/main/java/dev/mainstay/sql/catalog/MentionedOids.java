@@ -59,7 +59,11 @@ final class MentionedOids {
             case DefaultGrants grants -> found.add(grants.namespace());
             case TableStatistics statistics -> found.add(statistics.relation());
             case PgDatabase _, Subscription _ -> {}
-            case CatalogView.Namespace _, CatalogView.Role _, RoleMembership _, RoleSettings _ -> {}
+            case CatalogView.Namespace _,
+                    CatalogView.Role _,
+                    RoleKey _,
+                    RoleMembership _,
+                    RoleSettings _ -> {}
         }
         found.oids.remove(0);
         return found.oids;

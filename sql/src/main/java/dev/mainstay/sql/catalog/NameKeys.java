@@ -33,7 +33,13 @@ final class NameKeys {
             case UserOperator o ->
                     Set.of(CatalogKeys.name(CatalogPrefix.OPERATOR, o.namespace(), o.signature()));
             case PublicationMember _, UserCast _ -> Set.of();
-            case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
+            case Comment _,
+                    Grants _,
+                    DefaultGrants _,
+                    RoleKey _,
+                    RoleMembership _,
+                    RoleSettings _ ->
+                    Set.of();
             case TextSearchObject s ->
                     Set.of(
                             CatalogKeys.name(

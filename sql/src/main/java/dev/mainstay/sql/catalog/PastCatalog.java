@@ -168,6 +168,7 @@ public final class PastCatalog {
             case null -> null;
             case Grants _, DefaultGrants _ -> throw new AssertionError(old);
             case CatalogView.Role _,
+                    RoleKey _,
                     RoleMembership _,
                     RoleSettings _,
                     PgDatabase _,

@@ -2,16 +2,12 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.type.AclItem;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's letters for privileges, which of them each kind of object has, and the text form of
-/// grants (`aclitem`).
+/// PostgreSQL's letters for privileges, and which of them each kind of object has.
 public final class Privileges {
-
-    /// All privilege letters, in display order.
-    public static final String ORDER = "arwdDxtXUCTcsA";
 
     private Privileges() {}
 
@@ -57,9 +53,9 @@ public final class Privileges {
     /// Returns the letters in display order, without duplicates.
     public static String sorted(String letters) {
         var sorted = new StringBuilder();
-        for (int i = 0; i < ORDER.length(); i++) {
-            if (letters.indexOf(ORDER.charAt(i)) >= 0) {
-                sorted.append(ORDER.charAt(i));
+        for (int i = 0; i < AclItem.LETTERS.length(); i++) {
+            if (letters.indexOf(AclItem.LETTERS.charAt(i)) >= 0) {
+                sorted.append(AclItem.LETTERS.charAt(i));
             }
         }
         return sorted.toString();
@@ -78,38 +74,5 @@ public final class Privileges {
             }
         }
         return left.toString();
-    }
-
-    /// Formats a grant as an `aclitem`: `bob=ar*w/postgres`.
-    public static String text(Grant grant, CatalogView catalog) {
-        var text = new StringBuilder();
-        if (grant.grantee() != 0) {
-            text.append(role(grant.grantee(), catalog));
-        }
-        text.append('=');
-        for (char letter : sorted(grant.privileges()).toCharArray()) {
-            text.append(letter);
-            if (grant.options().indexOf(letter) >= 0) {
-                text.append('*');
-            }
-        }
-        return text.append('/').append(role(grant.grantor(), catalog)).toString();
-    }
-
-    private static String role(int oid, CatalogView catalog) {
-        var role = catalog.role(oid);
-        if (role == null) {
-            return Integer.toUnsignedString(oid);
-        }
-        boolean isPlain =
-                role.name().chars().allMatch(c -> Character.isLetterOrDigit(c) || c == '_');
-        return isPlain ? role.name() : '"' + role.name().replace("\"", "\"\"") + '"';
-    }
-
-    /// Formats an object's grants, or returns null if it has no ACL stored.
-    public static @Nullable List<String> texts(@Nullable Grants grants, CatalogView catalog) {
-        return grants == null
-                ? null
-                : grants.list().stream().map(grant -> text(grant, catalog)).toList();
     }
 }

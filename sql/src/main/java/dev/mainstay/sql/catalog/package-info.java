@@ -13,7 +13,7 @@
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
-///   [Privileges], [StoredRoles].
+///   [Privileges], [StoredRoles], [RoleKey], [RoleKeys].
 /// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],
 ///   [CatalogContents], [UserTypes], [RangeTypes], [NewestCatalog], [CatalogHistory],
 ///   [CatalogChangedException], [CatalogChange], [PersistentMap], [MentionedOids].

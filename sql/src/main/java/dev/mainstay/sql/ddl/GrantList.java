@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.type.AclItem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +111,7 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         for (var grant : ofTable) {
             options.merge(grant.grantee(), grant.options(), String::concat);
         }
-        options.put(owner, Privileges.ORDER);
+        options.put(owner, AclItem.LETTERS);
         for (boolean hasGrown = true; hasGrown; ) {
             hasGrown = false;
             for (var grant : grants) {

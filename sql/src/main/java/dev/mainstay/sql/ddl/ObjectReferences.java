@@ -18,6 +18,7 @@ import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RoleKey;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Routine;
@@ -179,8 +180,8 @@ public final class ObjectReferences {
                 add(BuiltInObjects.CLASS_DATABASE, subscription.database());
             }
             case PgDatabase database -> role(database.owner());
-            // Statistics of a table that is gone are never read.
-            case Role _, TableStatistics _ -> {}
+            // Statistics of a table that is gone are never read, and a key may outlive its role.
+            case Role _, RoleKey _, TableStatistics _ -> {}
         }
     }
 

@@ -97,7 +97,7 @@ public final class QueryReferences {
                     case Expr.CoerceViaText viaText -> viaText.argument();
                     default -> null;
                 };
-        var found = new ArrayList<>(routines(part));
+        var found = new ArrayList<>(routines(part, catalog));
         // Stored SQL is analyzed again whenever it is read, so it needs the cast and not only its
         // function.
         var cast =
@@ -115,16 +115,12 @@ public final class QueryReferences {
         return type == null || type.base() == 0 ? oid : base(type.base(), catalog);
     }
 
-    private static List<ObjectAddress> routines(Expr part) {
+    private static List<ObjectAddress> routines(Expr part, CatalogView catalog) {
         return switch (part) {
             case Expr.Const constant
                     when constant.value() instanceof Long oid
-                            && CatalogKeys.isUserDefined(oid.intValue()) -> {
-                var kind = TextSearchObject.Kind.ofType(constant.type());
-                yield kind == null
-                        ? List.of()
-                        : List.of(new ObjectAddress(kind.catalog(), oid.intValue(), 0));
-            }
+                            && CatalogKeys.isUserDefined(oid.intValue()) ->
+                    named(constant.type(), oid.intValue(), catalog);
             case Expr.FunctionCall call -> procedure(call.function());
             case Expr.AggregateCall call -> procedure(call.function());
             case Expr.WindowCall call -> procedure(call.function());
@@ -136,6 +132,19 @@ public final class QueryReferences {
                     List.of(new ObjectAddress(Collation.CLASS, written.collation(), 0));
             default -> List.of();
         };
+    }
+
+    /// Returns the object that a constant of a reg* type other than regclass names.
+    private static List<ObjectAddress> named(int type, int oid, CatalogView catalog) {
+        var kind = TextSearchObject.Kind.ofType(type);
+        if (kind != null) {
+            return List.of(new ObjectAddress(kind.catalog(), oid, 0));
+        }
+        if (type == Oids.REGTYPE && catalog.type(oid) != null) {
+            return List.of(new ObjectAddress(BuiltInObjects.CLASS_TYPE, oid, 0));
+        }
+        boolean isRoutine = type == Oids.REGPROC || type == Oids.REGPROCEDURE;
+        return isRoutine && catalog.routine(oid) != null ? procedure(oid) : List.of();
     }
 
     public static List<ObjectAddress> procedure(int oid) {

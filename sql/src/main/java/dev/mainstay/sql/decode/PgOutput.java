@@ -16,6 +16,8 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableRules;
 import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -306,7 +308,7 @@ final class PgOutput implements OutputPlugin {
         var value = LargeValue.resolve(stored);
         if (value == null) {
             message.int8('n');
-        } else if (sendsBinaryValues) {
+        } else if (sendsBinaryValues && hasBinaryForm(table.type(column))) {
             message.int8('b').binaryValue(table.type(column), value);
         } else {
             message.int8('t').textValue(table.type(column), value, table.formats);
@@ -361,5 +363,11 @@ final class PgOutput implements OutputPlugin {
                             .int64(queue.endLsn())
                             .int64(queue.commitMicros()));
         }
+    }
+
+    private static boolean hasBinaryForm(PgType type) {
+        return type.oid() != Oids.ACLITEM
+                && type.base() != Oids.ACLITEM
+                && type.element() != Oids.ACLITEM;
     }
 }

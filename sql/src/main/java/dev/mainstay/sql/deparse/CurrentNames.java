@@ -3,7 +3,6 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +74,8 @@ record CurrentNames(
         return objects.catalog().type(oid);
     }
 
-    /// Returns the object name for a value of a reg* type. Returns null for other types, and if
-    /// there is no such object.
+    /// Returns the object name for a value of a reg* type whose renames rewrite stored SQL. Returns
+    /// null if there is no such object, and for other types, which stored SQL holds by oid.
     @Nullable String object(int type, long value) {
         int oid = (int) value;
         var catalog = objects.catalog();
@@ -86,21 +85,8 @@ record CurrentNames(
                             ? null
                             : objects.relation(oid);
             case Oids.REGTYPE -> catalog.type(oid) == null ? null : type(oid, -1);
-            case Oids.REGNAMESPACE -> catalog.namespace(oid) == null ? null : objects.schema(oid);
             case Oids.REGCONFIG, Oids.REGDICTIONARY -> objects.textSearch(oid);
-            case Oids.REGROLE -> {
-                var role = catalog.role(oid);
-                yield quoted(role == null ? null : role.name());
-            }
-            case Oids.REGPROC -> {
-                var procedure = ProcedureCatalog.of(objects.catalog(), oid);
-                yield quoted(procedure == null ? null : procedure.name());
-            }
             default -> null;
         };
-    }
-
-    private static @Nullable String quoted(@Nullable String name) {
-        return name == null ? null : SqlQuoting.quote(name);
     }
 }

@@ -66,14 +66,14 @@ public final class ComparisonFunctions {
         return integer(value) & 0xFFFF_FFFFL;
     }
 
-    /// Compares two rows by the binary forms of their fields. `1.0` and `1.00` are equal, but their
+    /// Compares two rows by the stored forms of their fields. `1.0` and `1.00` are equal, but their
     /// images differ.
     private static int compareImages(@Nullable Object a, @Nullable Object b) {
         return RecordCodec.compareFields(
                 StrictArguments.row(a),
                 StrictArguments.row(b),
                 (type, _, x, y) ->
-                        Arrays.compareUnsigned(type.codec().encode(x), type.codec().encode(y)));
+                        Arrays.compareUnsigned(type.codec().store(x), type.codec().store(y)));
     }
 
     private static void addExtremes(Builtins builtins, String type, Order order) {

@@ -1,8 +1,11 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.analyze.RegTypeNames;
+import dev.mainstay.sql.catalog.RoleKeys;
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.execute.expression.DomainGuard;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.ObjectNames;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,16 @@ final class SessionNames implements ObjectNames {
     @Override
     public void checkDomain(int domain, @Nullable Object value) {
         domains.check(domain, value);
+    }
+
+    @Override
+    public AclItem.Roles aclRoles() {
+        return new RoleKeys(env.catalog());
+    }
+
+    @Override
+    public void sendNotice(Notice notice) {
+        env.sendNotice(notice);
     }
 
     @Override

@@ -2,10 +2,12 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -19,6 +21,11 @@ final class StatementNames implements ObjectNames {
 
     StatementNames(Supplier<CatalogView> catalog) {
         this.catalog = catalog;
+    }
+
+    @Override
+    public AclItem.Roles aclRoles() {
+        return new RoleKeys(catalog.get());
     }
 
     @Override

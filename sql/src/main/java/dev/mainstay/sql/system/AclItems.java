@@ -1,22 +1,40 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.RoleKeys;
+import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Builds arrays of `aclitem`, whose values are texts.
-final class AclItems {
+/// Builds values of type `aclitem` from grants.
+public final class AclItems {
+
+    /// The ACL that is shown for every system relation: PUBLIC may read it.
+    static final List<Grant> SYSTEM =
+            List.of(
+                    new Grant(BuiltInObjects.SUPERUSER, BuiltInObjects.SUPERUSER, "arwdDxt", ""),
+                    new Grant(0, BuiltInObjects.SUPERUSER, "r", ""));
 
     private AclItems() {}
 
-    static @Nullable PgArray array(@Nullable List<String> texts) {
-        return texts == null ? null : SystemRowBuilder.array(Oids.ACLITEM, texts, text -> text);
+    public static String value(Grant grant, CatalogView catalog) {
+        var keys = new RoleKeys(catalog);
+        var grantee = grant.grantee() == 0 ? "" : keys.key(grant.grantee());
+        int rights = AclItem.rights(grant.privileges(), grant.options());
+        return new AclItem(grantee, keys.key(grant.grantor()), rights).value();
     }
 
-    /// Returns the ACL that is shown for every system relation: PUBLIC may read it.
-    static PgArray system() {
-        return SystemRowBuilder.array(
-                Oids.ACLITEM, List.of("postgres=arwdDxt/postgres", "=r/postgres"), text -> text);
+    public static PgArray array(List<Grant> grants, CatalogView catalog) {
+        return SystemRowBuilder.array(Oids.ACLITEM, grants, grant -> value(grant, catalog));
+    }
+
+    /// Returns an object's ACL, or null if it has none stored.
+    static @Nullable PgArray of(@Nullable Grants grants, CatalogView catalog) {
+        return grants == null ? null : array(grants.list(), catalog);
     }
 }

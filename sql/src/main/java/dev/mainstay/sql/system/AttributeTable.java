@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
@@ -152,7 +151,7 @@ final class AttributeTable {
                                 ? 0
                                 : InheritanceTree.columnSources(catalog, relation, name))
                 .oid(column.collation())
-                .value(AclItems.array(Privileges.texts(grants, catalog)))
+                .value(AclItems.of(grants, catalog))
                 .textArray(RelationTables.options(settings))
                 .nulls(1);
         request.add(

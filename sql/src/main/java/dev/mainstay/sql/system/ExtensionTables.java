@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
@@ -56,16 +55,12 @@ final class ExtensionTables {
     /// grant.
     static void initialPrivileges(SystemScan request) {
         for (var object : BuiltInObjects.privileges()) {
-            var texts = Privileges.texts(object, request.catalog());
-            initialPrivileges(
-                    request, object.object(), object.catalog(), 'i', AclItems.array(texts));
+            var acl = AclItems.of(object, request.catalog());
+            initialPrivileges(request, object.object(), object.catalog(), 'i', acl);
         }
         for (int function : RestrictedFunctions.installed(request.catalog())) {
-            var texts =
-                    Privileges.texts(
-                            RestrictedFunctions.initialGrants(function), request.catalog());
-            initialPrivileges(
-                    request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', AclItems.array(texts));
+            var acl = AclItems.of(RestrictedFunctions.initialGrants(function), request.catalog());
+            initialPrivileges(request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', acl);
         }
         for (var relation : request.catalog().relations()) {
             if (CatalogKeys.isBuiltIn(relation.oid())) {
@@ -74,7 +69,7 @@ final class ExtensionTables {
                         relation.oid(),
                         BuiltInObjects.CLASS_RELATION,
                         'i',
-                        AclItems.system());
+                        AclItems.array(AclItems.SYSTEM, request.catalog()));
             }
         }
     }
@@ -163,7 +158,7 @@ final class ExtensionTables {
             }
             var grants = RestrictedFunctions.grants(oid.intValue(), catalog);
             @Nullable Object[] changed = row.clone();
-            changed[row.length - 1] = AclItems.array(Privileges.texts(grants, catalog));
+            changed[row.length - 1] = AclItems.of(grants, catalog);
             return changed;
         }
     }

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.largeobject.LargeObject;
 import dev.mainstay.sql.largeobject.LargeObjectReader;
@@ -53,14 +52,10 @@ public record LargeObjectRows(Env env, SystemTables others) implements SystemTab
 
     private static SystemRowBuilder metadata(LargeObject object, CatalogView catalog) {
         var acl = object.acl();
-        var texts =
-                acl == null
-                        ? null
-                        : acl.stream().map(grant -> Privileges.text(grant, catalog)).toList();
         return new SystemRowBuilder(3)
                 .oid(object.oid())
                 .oid(object.owner())
-                .value(AclItems.array(texts));
+                .value(acl == null ? null : AclItems.array(acl, catalog));
     }
 
     private static <T> Iterator<@Nullable Object[]> concat(

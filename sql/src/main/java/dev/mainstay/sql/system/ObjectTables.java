@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.DerivedOids;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 
@@ -27,7 +26,7 @@ final class ObjectTables {
                                 .oid(namespace.oid())
                                 .text(namespace.name())
                                 .oid(namespace.owner())
-                                .value(AclItems.array(Privileges.texts(grants, catalog))));
+                                .value(AclItems.of(grants, catalog)));
             }
         }
     }
@@ -90,7 +89,7 @@ final class ObjectTables {
                             .text(database.ctype())
                             .value(database.icuLocale())
                             .value(database.collatorVersion())
-                            .value(AclItems.array(Privileges.texts(grants, catalog))));
+                            .value(AclItems.of(grants, catalog)));
         }
     }
 
@@ -169,7 +168,6 @@ final class ObjectTables {
         var catalog = request.catalog();
         for (var object : catalog.objects()) {
             if (object instanceof DefaultGrants grants) {
-                var texts = grants.list().stream().map(g -> Privileges.text(g, catalog)).toList();
                 request.add(
                         new SystemRowBuilder(5)
                                 .oid(
@@ -179,7 +177,7 @@ final class ObjectTables {
                                 .oid(grants.role())
                                 .oid(grants.namespace())
                                 .letter(grants.letter())
-                                .value(AclItems.array(texts)));
+                                .value(AclItems.array(grants.list(), catalog)));
             }
         }
     }

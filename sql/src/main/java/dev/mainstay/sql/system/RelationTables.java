@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.Index;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IndexMethod;
@@ -117,9 +116,9 @@ final class RelationTables {
                         .oid(hasRows ? 3 : 0)
                         .oid(hasRows ? 1 : 0);
         if (isSystem) {
-            cells.value(AclItems.system());
+            cells.value(AclItems.array(AclItems.SYSTEM, catalog));
         } else {
-            cells.value(AclItems.array(Privileges.texts(grants, catalog)));
+            cells.value(AclItems.of(grants, catalog));
         }
         request.add(
                 cells.textArray(options(relation.options()))

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.function.ProcedureCatalog;
@@ -79,7 +78,7 @@ final class RoutineRows {
                 .nulls(1)
                 .text(routine.isStandard() ? routine.source() : null)
                 .textArray(RelationTables.options(settings(routine)))
-                .value(grants == null ? null : AclItems.array(Privileges.texts(grants, catalog)));
+                .value(AclItems.of(grants, catalog));
         request.add(cells);
     }
 

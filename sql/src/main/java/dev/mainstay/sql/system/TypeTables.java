@@ -2,7 +2,6 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RangeTypes;
 import dev.mainstay.sql.catalog.StoredSql;
 import dev.mainstay.sql.catalog.UserType;
@@ -101,7 +100,7 @@ final class TypeTables {
         request.add(
                 cells.text(text)
                         .text(text == null ? null : StoredSql.withoutBindings(text))
-                        .value(AclItems.array(Privileges.texts(grants, catalog))));
+                        .value(AclItems.of(grants, catalog)));
     }
 
     private static int owner(CatalogView catalog, PgType type) {

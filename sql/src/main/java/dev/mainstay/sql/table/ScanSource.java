@@ -38,6 +38,9 @@ final class ScanSource {
     /// The columns that are read as text, because their types are gone or have changed.
     private final BitSet asText = new BitSet();
 
+    /// The formats of the columns in [#asText].
+    private Formats formats = Formats.DEFAULT;
+
     /// One range of a parallel scan, which replaces the bounds of the scan's only cursor; else
     /// null.
     private @Nullable KeyRange range;
@@ -107,6 +110,7 @@ final class ScanSource {
         }
         var written = new TableLayout(original, oid -> Objects.requireNonNull(then.type(oid)));
         var source = new ScanSource(layout, execution.transaction(), past, written);
+        source.formats = Formats.DEFAULT.withNames(execution.formats().names());
         for (var column : original.columns()) {
             source.asText.set(
                     column.number() - 1,
@@ -215,9 +219,7 @@ final class ScanSource {
                 return stored;
             }
             var value = LargeValue.resolve(stored);
-            return value == null
-                    ? null
-                    : from.types().get(column).codec().format(value, Formats.DEFAULT);
+            return value == null ? null : from.types().get(column).codec().format(value, formats);
         }
     }
 }

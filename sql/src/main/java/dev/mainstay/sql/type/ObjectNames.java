@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,4 +34,12 @@ public interface ObjectNames {
     /// Throws if a value violates a domain's constraints. The method is here because it needs the
     /// catalog too.
     default void checkDomain(int domain, @Nullable Object value) {}
+
+    /// Returns the roles for the text of an `aclitem`, or null if the text has their keys.
+    default AclItem.@Nullable Roles aclRoles() {
+        return null;
+    }
+
+    /// Sends the client a warning about its input.
+    default void sendNotice(Notice notice) {}
 }

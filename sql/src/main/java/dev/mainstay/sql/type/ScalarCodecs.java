@@ -25,6 +25,7 @@ final class ScalarCodecs {
         codecs.add("pg_snapshot_in", new SnapshotCodec())
                 .add("txid_snapshot_in", new SnapshotCodec());
         codecs.add("anyarray_in", new AnyArrayCodec());
+        codecs.add("aclitemin", new AclItemCodec());
         codecs.add("hstore_in", new HstoreCodec());
         registerTexts(codecs);
         registerOids(codecs);
@@ -39,7 +40,6 @@ final class ScalarCodecs {
                 .add("cstring_in", TextCodec.TEXT)
                 .add("unknownin", TextCodec.TEXT)
                 .add("void_in", TextCodec.TEXT)
-                .add("aclitemin", TextCodec.TEXT)
                 .add("pg_node_tree_in", new TextCodec.OutputOnly("pg_node_tree"))
                 .add("pg_ndistinct_in", new TextCodec.OutputOnly("pg_ndistinct"))
                 .add("pg_dependencies_in", new TextCodec.OutputOnly("pg_dependencies"))

@@ -41,6 +41,7 @@
 /// | record, composite types | [PgRecord] |
 /// | pg_snapshot, txid_snapshot | [PgSnapshot] |
 /// | ranges, multiranges | [PgRange], [PgMultirange] |
+/// | aclitem | the `String` of [AclItem#value] |
 /// | enum | [EnumValue] |
 /// | domain | that of its base type |
 /// | void | the empty `String` |

@@ -15,6 +15,7 @@ public final class CatalogPrefix {
     public static final byte COLLATION = 'c';
     public static final byte COMMENT = 'd';
     public static final byte ROUTINE = 'f';
+    public static final byte ROLE_KEY = 'g';
     public static final byte TEXT_SEARCH = 'h';
     public static final byte PUBLICATION_MEMBER = 'k';
     public static final byte ROLE_MEMBERSHIP = 'm';

@@ -293,6 +293,7 @@ final class RenameDdl {
             throw SqlErrors.duplicateObject("role \"" + name + "\" already exists");
         }
         new RolePermissions(ddl).checkRename(role);
+        new RoleDdl(ddl).keepKey(role);
         ddl.put(role.withName(name));
     }
 

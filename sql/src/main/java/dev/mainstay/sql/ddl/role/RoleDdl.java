@@ -14,6 +14,8 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.RoleKey;
+import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -30,6 +32,7 @@ import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,6 +72,9 @@ public final class RoleDdl {
                         null);
         var made = changed(role, options(statement.options()));
         ddl.put(made);
+        if (ddl.allows(Feature.ROLE_KEYS)) {
+            ddl.put(RoleKey.ofOid(made.oid()));
+        }
         for (var option : statement.options()) {
             if (option.arg() instanceof DefElem.Roles(var roles)) {
                 for (var other : roles) {
@@ -221,11 +227,13 @@ public final class RoleDdl {
                                     .formatted(role.name()))
                     .withDetail(String.join("\n", owned));
         }
+        keepKey(role);
         for (var object : List.copyOf(ddl.view().objects())) {
             boolean isAbout =
                     switch (object) {
                         case RoleMembership m -> m.role() == role.oid() || m.member() == role.oid();
                         case RoleSettings s -> s.role() == role.oid();
+                        case RoleKey key -> key.equals(RoleKey.ofOid(role.oid()));
                         case Comment c ->
                                 c.catalog() == BuiltInObjects.CLASS_ROLE
                                         && c.object() == role.oid();
@@ -236,6 +244,13 @@ public final class RoleDdl {
             }
         }
         ddl.drop(role);
+    }
+
+    /// Keeps the key of a role that is about to lose its name, if the key is that name.
+    public void keepKey(Role role) {
+        if (ddl.allows(Feature.ROLE_KEYS) && new RoleKeys(ddl.view()).stored(role.oid()) == null) {
+            ddl.put(new RoleKey(role.oid(), role.name()));
+        }
     }
 
     public void grant(GrantRoleStmt statement) {

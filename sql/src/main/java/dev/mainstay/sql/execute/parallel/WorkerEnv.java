@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.RoutineCalls;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.function.BooleanSupplier;
@@ -45,6 +46,11 @@ final class WorkerEnv implements Env {
 
                             @Override
                             public String name(int type, long oid) {
+                                throw abandon();
+                            }
+
+                            @Override
+                            public AclItem.Roles aclRoles() {
                                 throw abandon();
                             }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan.explain;
 
+import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -246,7 +247,8 @@ final class ExplainExpressions {
         if (constant.value() == null) {
             return "NULL::" + name;
         }
-        var text = type.codec().format(constant.value(), Formats.DEFAULT);
+        var formats = Formats.DEFAULT.withNames(new RegTypeNames(catalog));
+        var text = type.codec().format(constant.value(), formats);
         boolean isNumber =
                 (constant.type() == Oids.INT4 || constant.type() == Oids.NUMERIC)
                         && Character.isDigit(text.charAt(0))

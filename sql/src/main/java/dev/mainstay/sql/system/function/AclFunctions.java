@@ -2,24 +2,30 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.HashFunctions;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.system.AclItems;
+import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of type `aclitem`, which is a grant as text: `bob=r/postgres`.
+/// The functions of type `aclitem`, which is one grant: `bob=r/postgres`.
 final class AclFunctions {
 
     private static final int[] EXPLODED = {Oids.OID, Oids.OID, Oids.TEXT, Oids.BOOL};
@@ -30,7 +36,19 @@ final class AclFunctions {
         builtins.two("acldefault_sql", AclFunctions::defaults)
                 .rows("aclexplode", (call, a) -> explode(call, a[0]))
                 .two("aclitem_eq", (_, a, b) -> String.valueOf(a).equals(String.valueOf(b)))
+                .two("aclcontains", (_, a, b) -> contains(a, AclItem.of(String.valueOf(b))))
+                .one("hash_aclitem", AclFunctions::hash)
+                .two(
+                        "hash_aclitem_extended",
+                        (call, a, b) -> hash(call, a, StrictArguments.int8(b)))
                 .many("makeaclitem", AclFunctions::make);
+        for (var name : List.of("aclinsert", "aclremove")) {
+            builtins.two(
+                    name,
+                    (_, _, _) -> {
+                        throw SqlErrors.notSupported(name + " is no longer supported");
+                    });
+        }
     }
 
     private static Object defaults(CallSite call, @Nullable Object kind, @Nullable Object owner) {
@@ -43,66 +61,63 @@ final class AclFunctions {
         if (type == null) {
             throw SqlErrors.internal("unrecognized object type abbreviation: " + kind);
         }
-        var catalog = call.env().catalog();
-        var texts =
-                Privileges.defaults(type, oid(owner)).stream()
-                        .map(grant -> Privileges.text(grant, catalog))
-                        .toList();
-        return ResultValues.texts(Oids.ACLITEM, texts);
+        return AclItems.array(Privileges.defaults(type, oid(owner)), call.env().catalog());
     }
 
-    private static Iterator<@Nullable Object> explode(CallSite call, @Nullable Object items) {
+    private static Iterator<@Nullable Object> explode(CallSite call, @Nullable Object acl) {
         var rows = new CheckedList<@Nullable Object>();
-        if (items instanceof PgArray array) {
-            for (var item : ResultValues.strings(array)) {
-                var grant = read(call.env().catalog(), item);
-                var letters = grant.privileges();
-                for (int i = 0; i < letters.length(); i++) {
-                    char letter = letters.charAt(i);
+        var keys = new RoleKeys(call.env().catalog());
+        for (var item : items(acl)) {
+            for (var privilege : AclPrivilege.values()) {
+                if (item.has(privilege.letter(), false)) {
                     rows.add(
                             ResultValues.row(
                                     EXPLODED,
-                                    Integer.toUnsignedLong(grant.grantor()),
-                                    Integer.toUnsignedLong(grant.grantee()),
-                                    AclPrivilege.of(letter).sqlName(),
-                                    grant.options().indexOf(letter) >= 0));
+                                    Integer.toUnsignedLong(keys.oid(item.grantor())),
+                                    Integer.toUnsignedLong(keys.oid(item.grantee())),
+                                    privilege.sqlName(),
+                                    item.has(privilege.letter(), true)));
                 }
             }
         }
         return rows.iterator();
     }
 
-    private static Grant read(CatalogView catalog, String item) {
-        int slash = item.lastIndexOf('/');
-        int equals = item.lastIndexOf('=', slash);
-        if (slash < 0 || equals < 0) {
-            throw SqlErrors.invalidText("missing \"=\" sign");
-        }
-        var privileges = new StringBuilder();
-        var options = new StringBuilder();
-        for (int i = equals + 1; i < slash; i++) {
-            if (item.charAt(i) == '*') {
-                options.append(item.charAt(i - 1));
-            } else {
-                privileges.append(item.charAt(i));
+    private static List<AclItem> items(@Nullable Object acl) {
+        var items = new CheckedList<AclItem>();
+        if (acl instanceof PgArray array) {
+            if (array.dimensions() > 1) {
+                throw SqlErrors.invalidParameter("ACL arrays must be one-dimensional");
+            }
+            for (var value : array.elements()) {
+                if (value == null) {
+                    throw SqlErrors.nullNotAllowed("ACL arrays must not contain null values");
+                }
+                items.add(AclItem.of((String) value));
             }
         }
-        return new Grant(
-                role(catalog, item.substring(0, equals)),
-                role(catalog, item.substring(slash + 1)),
-                Privileges.sorted(privileges.toString()),
-                options.toString());
+        return items;
     }
 
-    private static int role(CatalogView catalog, String name) {
-        if (name.isEmpty()) {
-            return 0;
-        }
-        var plain =
-                name.startsWith("\"")
-                        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
-                        : name;
-        return catalog.requireRole(plain).oid();
+    private static boolean contains(@Nullable Object acl, AclItem part) {
+        return items(acl).stream()
+                .anyMatch(item ->
+                        item.grantee().equals(part.grantee())
+                                && item.grantor().equals(part.grantor())
+                                && (part.rights() & ~item.rights()) == 0);
+    }
+
+    private static int hash(CallSite call, @Nullable Object value) {
+        var keys = new RoleKeys(call.env().catalog());
+        var item = AclItem.of(String.valueOf(value));
+        return item.rights() + keys.oid(item.grantee()) + keys.oid(item.grantor());
+    }
+
+    private static long hash(CallSite call, @Nullable Object value, long seed) {
+        int sum = hash(call, value);
+        return seed == 0
+                ? Integer.toUnsignedLong(sum)
+                : HashFunctions.hash(Types.get(Oids.INT4), sum, seed);
     }
 
     private static Object make(CallSite call, @Nullable Object[] a) {
@@ -119,7 +134,7 @@ final class AclFunctions {
         }
         var sorted = Privileges.sorted(letters.toString());
         var options = Boolean.TRUE.equals(a[3]) ? sorted : "";
-        return Privileges.text(
+        return AclItems.value(
                 new Grant(oid(a[0]), oid(a[1]), sorted, options), call.env().catalog());
     }
 }
