@@ -9,6 +9,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// `pg_attribute`: the columns of relations and of indexes, dropped ones and system columns too.
@@ -80,7 +81,7 @@ final class AttributeTable {
         if (request.wants(NAME, SYSTEM_NAMES.get(at))) {
             var cells = start(request, relation.oid(), SYSTEM_NAMES.get(at), SYSTEM_TYPES[at]);
             cells.int4(0);
-            shape(request, cells, SYSTEM_TYPES[at], -1 - at, 0, -1, "");
+            shape(request, cells, SYSTEM_TYPES[at], -1 - at, 0, -1, Map.of());
             request.add(
                     cells.flag(true)
                             .flag(false)
@@ -108,7 +109,8 @@ final class AttributeTable {
             int number,
             int dimensions,
             int typmod,
-            String storage) {
+            Map<String, String> settings) {
+        var storage = settings.getOrDefault("storage", "");
         var typeStorage = TypeStorage.of(type, request.catalog());
         cells.int2(typeStorage.length())
                 .int2(number)
@@ -118,14 +120,15 @@ final class AttributeTable {
                 .flag(typeStorage.isByValue())
                 .letter(typeStorage.align())
                 .letter(storage.isEmpty() ? typeStorage.storage() : storage.charAt(0));
-        cells.text("");
+        // Earlier versions stored any word, for any type.
+        var method = typeStorage.storage() == 'p' ? "" : settings.getOrDefault("compression", "");
+        cells.letter(method.equals("pglz") || method.equals("lz4") ? method.charAt(0) : 0);
     }
 
     private static void column(SystemScan request, Relation relation, Column column, String name) {
         var catalog = request.catalog();
         var settings = new LinkedHashMap<>(column.settings());
         var statistics = settings.getOrDefault("statistics", column.isDropped() ? "0" : "-1");
-        var storage = settings.getOrDefault("storage", "");
         settings.keySet().removeAll(OWN_COLUMNS);
         var cells = start(request, relation.oid(), name, column.isDropped() ? 0 : column.type());
         cells.int4(Integer.parseInt(statistics));
@@ -136,7 +139,7 @@ final class AttributeTable {
                 column.number(),
                 column.dimensions(),
                 column.typmod(),
-                storage);
+                column.settings());
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
         var missing = column.isDropped() ? null : column.missing();
         cells.flag(column.isNotNull())
@@ -187,7 +190,7 @@ final class AttributeTable {
             return;
         }
         var cells = start(request, index.oid(), name, type).int4(-1);
-        shape(request, cells, type, number, 0, typmod, "");
+        shape(request, cells, type, number, 0, typmod, Map.of());
         request.add(
                 cells.flag(false)
                         .flag(false)
