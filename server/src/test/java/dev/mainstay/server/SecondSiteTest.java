@@ -82,7 +82,6 @@ class SecondSiteTest {
         for (var node : nodes) {
             node.awaitSql(VALUES, "1");
             awaitStatus(primary, "standbys", standbys -> standbys.contains(node.address()));
-            awaitStatus(node, "is_live", "true"::equals);
         }
         return nodes;
     }
@@ -161,7 +160,13 @@ class SecondSiteTest {
                 .containsExactly(200, 503);
         assertThatThrownBy(() -> b.sites("Promote", Map.of()))
                 .hasMessageContaining("the primary is alive");
+        var _ = peerCall(b, "Pause", Map.of("millis", "60000"));
+        var _ = awaitStatus(b, "is_live", "false"::equals);
+        assertThatThrownBy(() -> b.sites("Promote", Map.of()))
+                .hasMessageContaining("the primary is alive");
+        var _ = peerCall(b, "Pause", Map.of("millis", "0"));
         insert(a, "2");
+        b.awaitSql(VALUES, "1,2");
 
         // The first attempt ended after the fence, and the primary has had an election since.
         fence(a, b);

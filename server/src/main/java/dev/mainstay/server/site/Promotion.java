@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -106,11 +107,22 @@ final class Promotion {
         return isUnderWay;
     }
 
-    /// Returns whether a primary that takes writes reaches this site.
+    /// Returns whether a primary that takes writes reaches this site. The primary's nodes are asked
+    /// too, because the stream may be paused or not yet open.
     boolean isPrimaryAlive() {
-        return !log.file().get().followsArchive()
-                && answers.values().stream()
-                        .anyMatch(probe -> probe.state().isLive() && probe.fence() == 0);
+        var following = log.file().get();
+        if (following.followsArchive()) {
+            return false;
+        }
+        var addresses = new HashSet<>(following.sources());
+        addresses.addAll(SiteNode.addresses(following.primary()));
+        return answers.values().stream().anyMatch(Promotion::isUnderLiveLeader)
+                || node.probeTwice(addresses).values().stream()
+                        .anyMatch(probe -> !probe.isStandby() && isUnderLiveLeader(probe));
+    }
+
+    private static boolean isUnderLiveLeader(Probe probe) {
+        return probe.state().isLive() && probe.fence() == 0;
     }
 
     /// Returns the address of a primary that another standby of the same primary has become; null
