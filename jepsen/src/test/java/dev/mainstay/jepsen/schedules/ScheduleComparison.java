@@ -28,6 +28,7 @@ final class ScheduleComparison {
             Pattern.compile("^(update|delete from) (part|kind) ");
 
     private static final Pattern DDL = Pattern.compile("(create or replace|create|alter|drop) ");
+
     private static final Pattern OBJECT_DDL =
             Pattern.compile(DDL + "(schema|type|domain|function) ");
     private static final Pattern REINDEX = Pattern.compile("reindex index (\\w+)");
@@ -65,7 +66,12 @@ final class ScheduleComparison {
 
     private boolean hasWaited;
     private boolean hasSentObjectDdl;
-    private boolean hasSentAttach;
+
+    /// The sessions whose ATTACH PARTITION may not have committed yet.
+    private final Set<Character> attaching = new HashSet<>();
+
+    /// The sessions whose latest transaction began before an ATTACH PARTITION had committed.
+    private final Set<Character> olderThanAttach = new HashSet<>();
 
     /// A choice that the servers have had, and whose effect may show at any later step.
     private Optional<Accepted> earlierChoice = Optional.empty();
@@ -136,10 +142,21 @@ final class ScheduleComparison {
                 hasReleased.remove(step.session());
             }
             hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
-            hasSentAttach |= step.text().contains("attach partition loose");
+            noteAttach(step);
             transcript.append(step).append('\n');
         });
         return next;
+    }
+
+    private void noteAttach(ScheduleStep step) {
+        if (step.text().contains("attach partition loose")) {
+            attaching.add(step.session());
+            olderThanAttach.addAll(schedule.sessions());
+        } else if (step.endsTransaction()) {
+            attaching.remove(step.session());
+        } else if (step.text().startsWith("begin") && attaching.isEmpty()) {
+            olderThanAttach.remove(step.session());
+        }
     }
 
     private ScheduleVerdict compareStep(
@@ -179,7 +196,7 @@ final class ScheduleComparison {
             var reason =
                     isReindexBesideReindex(differing, reference, expected, actual)
                             ? Optional.of(Accepted.REINDEX_BESIDE_REINDEX)
-                            : explainWaitOfPostgres(differing, reference, actual);
+                            : explainWaitOfPostgres(differing, reference, expected, actual);
             verdict = reason.isPresent() ? reason.get() : verdict;
         }
         actual.forEach(history::answered);
@@ -221,13 +238,20 @@ final class ScheduleComparison {
         return false;
     }
 
-    /// Asks PostgreSQL why a session waits that has its answer from Mainstay. The schedule cannot
-    /// go on afterwards.
+    /// Asks PostgreSQL why it has stopped a session that Mainstay has not. The schedule cannot go
+    /// on afterwards.
     private Optional<Accepted> explainWaitOfPostgres(
             Set<Character> differing,
             ScheduleSessions reference,
+            Map<Character, StepOutcome> expected,
             Map<Character, StepOutcome> actual)
             throws IOException {
+        for (char session : differing) {
+            if (!outcomeOf(session, actual).isError()
+                    && reference.isDeadlockOnIndex(session, outcomeOf(session, expected))) {
+                return Optional.of(Accepted.REINDEX_BESIDE_READERS);
+            }
+        }
         if (!differing.stream().allMatch(reference::isWaiting)) {
             return Optional.empty();
         }
@@ -346,7 +370,7 @@ final class ScheduleComparison {
             }
             var statement = latestStep(session).text();
             if (other.isError("40001")
-                    && hasSentAttach
+                    && olderThanAttach.contains(session)
                     && history.overlapsCommit(session)
                     && WRITE_OF_PARTITIONS.matcher(statement).find()) {
                 return Optional.of(Accepted.STRICTER_AFTER_REWRITE);

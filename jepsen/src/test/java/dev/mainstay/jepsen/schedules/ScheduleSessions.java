@@ -135,6 +135,13 @@ final class ScheduleSessions implements AutoCloseable {
                 .isEmpty();
     }
 
+    /// Returns whether a session's outcome is a deadlock in which the lock of an index takes part.
+    boolean isDeadlockOnIndex(char name, StepOutcome outcome) throws IOException {
+        var query = "select 1 from pg_index where $$DETAIL$$ ~ (' relation ' || indexrelid || ' ')";
+        return outcome.isError("40P01")
+                && !askMonitor(name, query.replace("DETAIL", outcome.message())).isEmpty();
+    }
+
     /// Returns whether PostgreSQL shows that another session has REINDEX's lock on another index of
     /// the same table.
     boolean isOtherIndexLocked(char name, String index) throws IOException {

@@ -32,7 +32,7 @@ record StepOutcome(String status, List<String> rows, String message) {
     }
 
     boolean isQueryResult() {
-        return status.startsWith("SELECT ");
+        return status.matches("(SELECT|FETCH|MOVE) .*|suspended");
     }
 
     boolean isWaiting() {

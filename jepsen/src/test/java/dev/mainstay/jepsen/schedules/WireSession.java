@@ -115,7 +115,10 @@ final class WireSession implements AutoCloseable {
                 case 'C' -> outcome = StepOutcome.success(string(body), rows);
                 case 's' -> outcome = StepOutcome.success("suspended", rows);
                 case 'E' -> {
-                    outcome = StepOutcome.error(field(body, 'C'), field(body, 'M'));
+                    var state = field(body, 'C');
+                    // The detail of a deadlock names its locks.
+                    var detail = state.equals("40P01") ? " " + field(body, 'D') : "";
+                    outcome = StepOutcome.error(state, field(body, 'M') + detail);
                     if (field(body, 'S').equals("FATAL")) {
                         return outcome;
                     }
