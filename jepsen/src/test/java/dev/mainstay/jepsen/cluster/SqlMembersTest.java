@@ -170,7 +170,8 @@ class SqlMembersTest {
                 "node.name = %s\nmemory.total = 1GiB\nlisten.sql_port = %d\n"
                         .formatted(name, port));
         var line = new ArrayList<>(List.of(answer.getFirst().split(" ", -1)));
-        line.set(0, Path.of(System.getProperty("mainstay.home"), line.getFirst()).toString());
+        line.set(
+                0, Path.of(System.getProperty("mainstay.home"), "bin", line.getFirst()).toString());
         line.set(line.indexOf("FILE"), config.toString());
         var process =
                 new ProcessBuilder(line)

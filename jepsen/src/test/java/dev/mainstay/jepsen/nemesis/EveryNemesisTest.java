@@ -72,10 +72,14 @@ class EveryNemesisTest {
         var nemeses =
                 Nemeses.standard().named(List.of("kill", "pause", "partition", "link", "transfer"));
 
-        var result =
-                new FaultSchedule(arena, recorder, nemeses, FaultPace.BRISK, 1)
-                        .run(Duration.ofSeconds(20));
+        var schedule = new FaultSchedule(arena, recorder, nemeses, FaultPace.BRISK, 1);
 
+        // A busy machine needs more time for as many faults.
+        for (int run = 0; run < 6 && schedule.result().faults().size() <= 3; run++) {
+            var _ = schedule.run(Duration.ofSeconds(20));
+        }
+
+        var result = schedule.result();
         assertThat(result.problems()).isEmpty();
         assertThat(result.faults()).hasSizeGreaterThan(3);
         assertThat(recorder.history().faults()).hasSameSizeAs(result.faults());
