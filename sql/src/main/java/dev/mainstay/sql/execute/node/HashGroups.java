@@ -106,8 +106,11 @@ final class HashGroups {
         shape.execution.memory().reserve(bytes);
     }
 
+    /// A table that has spilled a row stays full, although states can shrink and the node can get
+    /// memory back. Otherwise that row's group could begin here too, and be returned twice.
     private boolean isFull() {
-        return level < HashPartitions.MAX_LEVEL && area.isExceededBy(table.bytes() + stateBytes);
+        return spilled != null
+                || (level < HashPartitions.MAX_LEVEL && area.isExceededBy(table.bytes() + stateBytes));
     }
 
     /// Adds the one group that a set without keys has even if there are no rows.
