@@ -73,7 +73,7 @@ final class BindArguments implements BoundArguments {
         try {
             return switch (format) {
                 case 0 -> type.codec().parse(encoding.decodeValue(take(index)), -1, texts);
-                case 1 -> type.codec().decode(take(index), -1);
+                case 1 -> type.codec().decode(take(index), -1, texts);
                 default -> throw SqlErrors.invalidParameter("unsupported format code: " + format);
             };
         } catch (SqlException e) {

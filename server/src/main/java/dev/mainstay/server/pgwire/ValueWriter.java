@@ -48,7 +48,7 @@ final class ValueWriter {
         if (value == null) {
             out.putInt(NULL);
         } else if (isBinary) {
-            writeBinary(out, type, value);
+            writeBinary(out, type, value, texts);
         } else {
             writeText(out, type, value, texts, encoding);
         }
@@ -65,12 +65,12 @@ final class ValueWriter {
         return code == 1;
     }
 
-    private static void writeBinary(MessageWriter out, PgType type, Object value) {
+    private static void writeBinary(MessageWriter out, PgType type, Object value, Formats texts) {
         switch (value) {
             case Integer number -> out.putInt(4).putInt(number);
             case Bytes bytes -> out.putInt(bytes.length()).put(bytes.bytes());
             default -> {
-                var bytes = type.codec().encode(value);
+                var bytes = type.codec().encode(value, texts);
                 out.putInt(bytes.length).put(bytes);
             }
         }

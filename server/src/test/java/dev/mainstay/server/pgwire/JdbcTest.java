@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.support.Await;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Date;
 import java.sql.SQLException;
@@ -253,6 +255,28 @@ class JdbcTest {
             var out = new StringWriter();
             copy.copyOut("copy " + table + " to stdout csv", out);
             assertThat(out).hasToString(data);
+        }
+    }
+
+    /// PostgreSQL has no binary format for `aclitem`, but release 0.3 had one.
+    @Test
+    void anAclItem_isCopiedInBinary_withTheNamesOfItsRoles() throws SQLException, IOException {
+        try (var connection = connect()) {
+            run(connection, "create role reader; create domain right_of as aclitem");
+            run(connection, "create type held as (item right_of); create table acl (a held[])");
+            run(connection, "insert into acl values ('{(reader=r/postgres)}')");
+            var copy = connection.unwrap(PGConnection.class).getCopyAPI();
+            var out = new ByteArrayOutputStream();
+
+            copy.copyOut("copy acl to stdout (format binary)", out);
+            copy.copyIn(
+                    "copy acl from stdin (format binary)",
+                    new ByteArrayInputStream(out.toByteArray()));
+            run(connection, "alter role reader rename to writer");
+
+            assertThat(out.toString(StandardCharsets.ISO_8859_1)).contains("reader=r/postgres");
+            assertThat(column(connection, "select a::text from acl"))
+                    .containsExactly("{(writer=r/postgres)}", "{(writer=r/postgres)}");
         }
     }
 

@@ -131,7 +131,10 @@ public final class CopyReader implements Rows {
         for (int i = 0; i < row.length; i++) {
             column = columns.get(i);
             var bytes = reader.field();
-            row[i] = bytes == null ? null : column.type().codec().decode(bytes, column.typmod());
+            row[i] =
+                    bytes == null
+                            ? null
+                            : column.type().codec().decode(bytes, column.typmod(), formats);
         }
         column = null;
         return row;

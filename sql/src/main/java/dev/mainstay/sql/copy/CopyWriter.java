@@ -169,7 +169,7 @@ public final class CopyWriter {
             if (value == null) {
                 line.number(-1);
             } else {
-                var bytes = columns.get(i).type().codec().encode(value);
+                var bytes = columns.get(i).type().codec().encode(value, formats);
                 line.number(bytes.length);
                 if (bytes.length > TextSlices.SIZE) {
                     addPart(ByteSlices.of(bytes));

@@ -60,8 +60,8 @@ final class MessageBuilder {
     }
 
     /// Appends a value's length and its binary form.
-    MessageBuilder binaryValue(PgType type, Object value) {
-        return counted(type.codec().encode(value));
+    MessageBuilder binaryValue(PgType type, Object value, Formats formats) {
+        return counted(type.codec().encode(value, formats));
     }
 
     private MessageBuilder counted(byte[] bytes) {

@@ -16,8 +16,6 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableRules;
 import dev.mainstay.sql.setting.NameList;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -308,8 +306,8 @@ final class PgOutput implements OutputPlugin {
         var value = LargeValue.resolve(stored);
         if (value == null) {
             message.int8('n');
-        } else if (sendsBinaryValues && hasBinaryForm(table.type(column))) {
-            message.int8('b').binaryValue(table.type(column), value);
+        } else if (sendsBinaryValues) {
+            message.int8('b').binaryValue(table.type(column), value, table.formats);
         } else {
             message.int8('t').textValue(table.type(column), value, table.formats);
         }
@@ -363,11 +361,5 @@ final class PgOutput implements OutputPlugin {
                             .int64(queue.endLsn())
                             .int64(queue.commitMicros()));
         }
-    }
-
-    private static boolean hasBinaryForm(PgType type) {
-        return type.oid() != Oids.ACLITEM
-                && type.base() != Oids.ACLITEM
-                && type.element() != Oids.ACLITEM;
     }
 }

@@ -208,9 +208,11 @@ public final class TableApplier implements AutoCloseable {
             if (remoteType != null && remoteType.oid() != type.oid()) {
                 return convert(
                         place,
-                        remoteType.codec().format(remoteType.codec().decode(binary, -1), formats));
+                        remoteType
+                                .codec()
+                                .format(remoteType.codec().decode(binary, -1, formats), formats));
             }
-            value = type.codec().decode(binary, column.typmod());
+            value = type.codec().decode(binary, column.typmod(), formats);
         }
         if (type.kind() == TypeKind.DOMAIN) {
             formats.names().checkDomain(type.oid(), value);

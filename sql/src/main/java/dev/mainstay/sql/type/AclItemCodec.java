@@ -9,7 +9,8 @@ import java.util.function.Function;
 /// The codec of `aclitem`. A value is the `String` of [AclItem#value], which names roles by their
 /// keys. Without [ObjectNames#aclRoles], as in stored SQL and statistics, the text is the value.
 ///
-/// Releases up to 0.3 stored any text unchecked. A text that is no item stays as it is.
+/// Releases up to 0.3 stored any text unchecked. A text that is no item stays as it is. They also
+/// gave clients the text as the binary format, which PostgreSQL lacks, and clients still get it.
 final class AclItemCodec implements Codec {
 
     /// The oid of the grantor of an item that names none.
@@ -56,8 +57,18 @@ final class AclItemCodec implements Codec {
     }
 
     @Override
+    public Object decode(byte[] binary, int typmod, Formats formats) {
+        return parse(BinaryInput.text(binary), typmod, formats);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         throw SqlErrors.undefinedFunction("no binary output function available for type aclitem");
+    }
+
+    @Override
+    public byte[] encode(Object value, Formats formats) {
+        return TextCodec.TEXT.encode(format(value, formats));
     }
 
     @Override

@@ -39,8 +39,17 @@ public record ArrayCodec(PgType element) implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        return decode(binary, typmod, BinaryInput.Reader.WIRE);
+    }
+
+    @Override
+    public Object decode(byte[] binary, int typmod, Formats formats) {
+        return decode(binary, typmod, BinaryInput.Reader.with(formats));
+    }
+
+    private Object decode(byte[] binary, int typmod, BinaryInput.Reader reader) {
         try {
-            return read(ByteBuffer.wrap(binary), typmod, false);
+            return read(ByteBuffer.wrap(binary), typmod, reader);
         } catch (BufferUnderflowException e) {
             throw StatementErrors.messageTooShort();
         }
@@ -48,10 +57,10 @@ public record ArrayCodec(PgType element) implements Codec {
 
     @Override
     public Object load(byte[] stored) {
-        return read(ByteBuffer.wrap(stored), -1, true);
+        return read(ByteBuffer.wrap(stored), -1, BinaryInput.Reader.STORED);
     }
 
-    private PgArray read(ByteBuffer in, int typmod, boolean isStored) {
+    private PgArray read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {
         int dimensions = in.getInt();
         int flags = in.getInt();
         int oid = in.getInt();
@@ -74,7 +83,7 @@ public record ArrayCodec(PgType element) implements Codec {
         }
         @Nullable Object[] elements = new @Nullable Object[(int) count];
         for (int i = 0; i < elements.length; i++) {
-            elements[i] = BinaryInput.value(in, element, typmod, isStored);
+            elements[i] = BinaryInput.value(in, element, typmod, reader);
         }
         if (in.hasRemaining()) {
             throw BinaryInput.malformed();
@@ -111,6 +120,11 @@ public record ArrayCodec(PgType element) implements Codec {
     @Override
     public byte[] encode(Object value) {
         return bytes(value, Codec::encode);
+    }
+
+    @Override
+    public byte[] encode(Object value, Formats formats) {
+        return bytes(value, (codec, part) -> codec.encode(part, formats));
     }
 
     @Override

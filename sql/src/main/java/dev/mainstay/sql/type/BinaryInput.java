@@ -17,6 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// Reads values in the binary wire format, with PostgreSQL's checks.
 public final class BinaryInput {
 
+    /// How to read the parts of an array or a row.
+    interface Reader {
+        Reader WIRE = Codec::decode;
+        Reader STORED = (codec, bytes, _) -> codec.load(bytes);
+
+        Object read(Codec codec, byte[] bytes, int typmod);
+
+        static Reader with(Formats formats) {
+            return (codec, bytes, typmod) -> codec.decode(bytes, typmod, formats);
+        }
+    }
+
     private BinaryInput() {}
 
     /// Wraps `binary`, and throws unless it has exactly `size` bytes.
@@ -42,9 +54,7 @@ public final class BinaryInput {
     }
 
     /// Reads the next length-prefixed value of an array or a row.
-    ///
-    /// @param isStored true for what [Codec#store] has written
-    static @Nullable Object value(ByteBuffer in, PgType type, int typmod, boolean isStored) {
+    static @Nullable Object value(ByteBuffer in, PgType type, int typmod, Reader reader) {
         Interrupts.check();
         int length = in.getInt();
         if (length == -1) {
@@ -55,7 +65,7 @@ public final class BinaryInput {
         }
         var bytes = new byte[length];
         in.get(bytes);
-        return isStored ? type.codec().load(bytes) : type.codec().decode(bytes, typmod);
+        return reader.read(type.codec(), bytes, typmod);
     }
 
     /// Writes a length-prefixed value.

@@ -19,7 +19,17 @@ public interface Codec {
     /// Parses the binary wire format.
     Object decode(byte[] binary, int typmod);
 
+    /// Parses what a client has sent. Unlike [#decode(byte[], int)], it can look up names.
+    default Object decode(byte[] binary, int typmod, Formats formats) {
+        return decode(binary, typmod);
+    }
+
     byte[] encode(Object value);
+
+    /// Encodes a value for a client. Unlike [#encode(Object)], it can look up names.
+    default byte[] encode(Object value, Formats formats) {
+        return encode(value);
+    }
 
     /// Encodes a value for storage. [#decode] can read the result even after an enum label has been
     /// renamed.

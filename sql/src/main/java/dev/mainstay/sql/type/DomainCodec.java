@@ -22,8 +22,18 @@ public record DomainCodec(int oid, Codec base, int baseTypmod) implements Codec 
     }
 
     @Override
+    public Object decode(byte[] binary, int typmod, Formats formats) {
+        return base.decode(binary, baseTypmod, formats);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         return base.encode(value);
+    }
+
+    @Override
+    public byte[] encode(Object value, Formats formats) {
+        return base.encode(value, formats);
     }
 
     @Override

@@ -108,7 +108,8 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
             int count = in.getInt();
             var parts = new CheckedList<PgRange>();
             for (int i = 0; i < count; i++) {
-                if (BinaryInput.value(in, range, typmod, false) instanceof PgRange part) {
+                if (BinaryInput.value(in, range, typmod, BinaryInput.Reader.WIRE)
+                        instanceof PgRange part) {
                     parts.add(part);
                 }
             }

@@ -72,11 +72,11 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
             var lower =
                     (flags & LOWER_INFINITE) != 0
                             ? null
-                            : BinaryInput.value(in, element, typmod, false);
+                            : BinaryInput.value(in, element, typmod, BinaryInput.Reader.WIRE);
             var upper =
                     (flags & UPPER_INFINITE) != 0
                             ? null
-                            : BinaryInput.value(in, element, typmod, false);
+                            : BinaryInput.value(in, element, typmod, BinaryInput.Reader.WIRE);
             if (in.hasRemaining()) {
                 throw BinaryInput.malformed();
             }

@@ -85,9 +85,18 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        return decode(binary, BinaryInput.Reader.WIRE);
+    }
+
+    @Override
+    public Object decode(byte[] binary, int typmod, Formats formats) {
+        return decode(binary, BinaryInput.Reader.with(formats));
+    }
+
+    private Object decode(byte[] binary, BinaryInput.Reader reader) {
         checkIsKnown();
         try {
-            return read(ByteBuffer.wrap(binary), false);
+            return read(ByteBuffer.wrap(binary), reader);
         } catch (BufferUnderflowException e) {
             throw StatementErrors.messageTooShort();
         }
@@ -95,10 +104,10 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
 
     @Override
     public Object load(byte[] stored) {
-        return read(ByteBuffer.wrap(stored), true);
+        return read(ByteBuffer.wrap(stored), BinaryInput.Reader.STORED);
     }
 
-    private PgRecord read(ByteBuffer in, boolean isStored) {
+    private PgRecord read(ByteBuffer in, BinaryInput.Reader reader) {
         int expected = (int) fields.stream().filter(field -> !isDropped(field.type())).count();
         int count = in.getInt();
         if (count != expected && !(acceptsShort && count >= 0 && count < expected)) {
@@ -117,12 +126,12 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
                         "binary data has type %d instead of expected %d in record column %d"
                                 .formatted(oid, field.type().oid(), i + 1));
             }
-            values[i] = BinaryInput.value(in, field.type(), field.typmod(), isStored);
+            values[i] = BinaryInput.value(in, field.type(), field.typmod(), reader);
         }
         if (in.hasRemaining()) {
             throw BinaryInput.malformed();
         }
-        return isStored
+        return reader.equals(BinaryInput.Reader.STORED)
                 ? PgRecord.unlimited(type, types(), values)
                 : new PgRecord(type, types(), values);
     }
@@ -130,6 +139,11 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
     @Override
     public byte[] encode(Object value) {
         return bytes(value, Codec::encode);
+    }
+
+    @Override
+    public byte[] encode(Object value, Formats formats) {
+        return bytes(value, (codec, part) -> codec.encode(part, formats));
     }
 
     @Override

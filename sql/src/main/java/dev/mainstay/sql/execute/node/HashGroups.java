@@ -110,7 +110,8 @@ final class HashGroups {
     /// memory back. Otherwise that row's group could begin here too, and be returned twice.
     private boolean isFull() {
         return spilled != null
-                || (level < HashPartitions.MAX_LEVEL && area.isExceededBy(table.bytes() + stateBytes));
+                || (level < HashPartitions.MAX_LEVEL
+                        && area.isExceededBy(table.bytes() + stateBytes));
     }
 
     /// Adds the one group that a set without keys has even if there are no rows.
