@@ -90,9 +90,11 @@ public final class MainstayCluster implements KvCluster {
         return options;
     }
 
-    /// Starts a cluster from a backup.
+    /// Like [#startCalm], but from a backup.
     public static MainstayCluster restore(Path backup, int nodes) throws IOException {
-        return startWith(home(), nodes, List.of("--from", backup.toString()), Map.of());
+        var options = new ArrayList<>(List.of("--from", backup.toString()));
+        options.addAll(setOptions(calmSettings(nodes)));
+        return startWith(home(), nodes, options, Map.of());
     }
 
     private static MainstayCluster startWith(

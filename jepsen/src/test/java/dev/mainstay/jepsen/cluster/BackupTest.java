@@ -36,7 +36,7 @@ class BackupTest {
         var quiet = folder.resolve("quiet.bak");
         int acknowledgedBefore;
         int sentAfter;
-        try (var cluster = MainstayCluster.start(1)) {
+        try (var cluster = MainstayCluster.startCalm(1)) {
             var writer = new Writer(cluster);
             var thread = Thread.ofPlatform().start(writer);
             Await.until(

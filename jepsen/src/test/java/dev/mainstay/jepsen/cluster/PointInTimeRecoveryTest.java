@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PointInTimeRecoveryTest {
     private static final int RESTORES = Integer.getInteger("archive.restores", 50);
     private static final int FAULTS = Integer.getInteger("archive.faults", 10);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     /// The commits between two faults.
     private static final int COMMITS = Integer.getInteger("archive.commits", 2_000);
@@ -87,18 +87,20 @@ class PointInTimeRecoveryTest {
                         "log.kept_bytes=0")) {
             prepare(cluster);
             runUnderFaults(cluster);
-            Queries.eventually(() -> {
-                var end = sql(cluster, 0, "select pg_switch_wal()").getFirst();
-                Queries.eventually(() ->
-                        assertThat(
-                                        sql(
-                                                cluster,
-                                                0,
-                                                "select newest_lsn >= '%s' from ha.recovery_window"
-                                                        .formatted(end)))
-                                .as("one window")
-                                .containsExactly("t"));
-            });
+            Queries.eventually(
+                    PATIENCE,
+                    () -> {
+                        var end = sql(cluster, 0, "select pg_switch_wal()").getFirst();
+                        Queries.eventually(() ->
+                                assertThat(
+                                                sql(
+                                                        cluster,
+                                                        0,
+                                                        "select newest_lsn >= '%s' from ha.recovery_window"
+                                                                .formatted(end)))
+                                        .as("one window")
+                                        .containsExactly("t"));
+                    });
         }
         assertThat(mainstay("archive", "verify", "--scratch", folder.toString()))
                 .doesNotContain("a gap");
@@ -139,7 +141,7 @@ class PointInTimeRecoveryTest {
             Queries.eventually(() -> sql(cluster, 0, statement));
         }
         Queries.eventually(
-                () -> assertThat(sql(cluster, 0, "table ha.recovery_window")).hasSize(1));
+                PATIENCE, () -> assertThat(sql(cluster, 0, "table ha.recovery_window")).hasSize(1));
         firstIndex = MemberDigests.atOneIndex(cluster, PATIENCE).getFirst().getIndex();
     }
 

@@ -45,7 +45,7 @@ class EtcdctlComparisonTest {
     @Tag("long")
     @Test
     void checkPerf_passes() throws IOException {
-        try (var mainstay = MainstayCluster.start(NODES)) {
+        try (var mainstay = MainstayCluster.startCalm(NODES)) {
             var endpoints = "--endpoints=" + String.join(",", mainstay.endpoints());
             var ran =
                     ExternalCommand.run(

@@ -217,6 +217,11 @@ final class ExtremeValues {
             cluster.kill(node);
             cluster.restartWith(node, isLong ? INTERPRETED : Map.of());
         }
+        // A restarted node refuses sessions until it has caught up.
+        for (int node = 0; node < cluster.size(); node++) {
+            int port = cluster.sqlPort(node);
+            Queries.eventually(PATIENCE, () -> Queries.rows(port, "select 1"));
+        }
     }
 
     private List<Long> pids() {

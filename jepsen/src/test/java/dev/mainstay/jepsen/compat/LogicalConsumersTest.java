@@ -155,6 +155,8 @@ class LogicalConsumersTest {
                 ports.indexOf(Integer.valueOf(rows(ports, "select inet_server_port()").getFirst()));
         cluster.kill(leader);
         cluster.restart(leader);
+        // The next pgbench would end at once if no node took writes yet.
+        Queries.eventually(() -> rows(ports, "select 1"));
     }
 
     private void awaitLoad() {

@@ -97,9 +97,14 @@ public final class Queries {
 
     /// Waits, bounded, until it holds; fails with what was wrong last.
     public static void eventually(Claim claim) {
+        eventually(PATIENCE, claim);
+    }
+
+    /// Waits like the other overload, for work that may take longer than a minute.
+    public static void eventually(Duration atMost, Claim claim) {
         var last = new AtomicReference<Throwable>();
         try {
-            Await.until("it holds", PATIENCE, () -> holds(claim, last));
+            Await.until("it holds", atMost, () -> holds(claim, last));
         } catch (Await.Overdue _) {
             throw new AssertionError(String.valueOf(last.get()), last.get());
         }

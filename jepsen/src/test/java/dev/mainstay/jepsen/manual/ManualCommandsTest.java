@@ -67,6 +67,7 @@ class ManualCommandsTest {
 
     @Test
     @Tag("long")
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void commandsThatStartFurtherNodes_workAsShown() throws IOException {
         try (var shell = new ReaderShell()) {
             follow(shell, List.of("docs/get-started.md"), String::isEmpty);
@@ -76,6 +77,7 @@ class ManualCommandsTest {
 
     @Test
     @Tag("long")
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void commandsForThreeHosts_workAsShown() throws IOException {
         // A page may rely on those before it. The restore comes last, as it leaves one node.
         var pages =

@@ -42,6 +42,9 @@ final class ReaderShell implements AutoCloseable {
     private static final List<String> OTHER_PORTS = List.of("5000", "6432", "9090");
     private static final int NODE_PORTS = 60;
 
+    /// These settings keep a busy machine from changing the leader between two commands.
+    private static final String CALM = "ha.election_timeout = 3s\nha.disk_stall_timeout = 20s\n";
+
     private final Path folder;
     private final int basePort;
     private final Process bash;
@@ -78,7 +81,9 @@ final class ReaderShell implements AutoCloseable {
             var path = folder.resolve(localize(host, file.name()));
             var content =
                     isOnHosts
-                            ? file.content().replace("db1", host) + "listen.sql_port = 7400\n"
+                            ? file.content().replace("db1", host)
+                                    + "listen.sql_port = 7400\n"
+                                    + CALM
                             : file.content();
             assert path.startsWith(folder) : path;
             Files.createDirectories(path.resolveSibling("."));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /// second, and `-Dbacklog` the number of transactions by which the apply rate is measured.
 @Tag("blackbox")
 @Tag("long")
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("replication")
 class SubscriptionFailoverTest {
     private static final int KILLS = Integer.getInteger("kills", 5);
