@@ -4,11 +4,13 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
+import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -25,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Collects the tables, columns, views, types, functions and sequences that a query names.
 public final class QueryReferences {
@@ -140,12 +143,20 @@ public final class QueryReferences {
         if (kind != null) {
             return List.of(new ObjectAddress(kind.catalog(), oid, 0));
         }
-        if (type == Oids.REGTYPE && catalog.type(oid) != null) {
-            return List.of(new ObjectAddress(BuiltInObjects.CLASS_TYPE, oid, 0));
-        }
-        boolean isRoutine = type == Oids.REGPROC || type == Oids.REGPROCEDURE;
-        return isRoutine && catalog.routine(oid) != null ? procedure(oid) : List.of();
-    }
+        
+        return switch (type) {
+case Oids.REGTYPE -> known(catalog.type(oid), BuiltInObjects.CLASS_TYPE, oid);
+case Oids.REGPROC, Oids.REGPROCEDURE -> known(catalog.routine(oid), BuiltInObjects.CLASS_PROCEDURE, oid);
+case Oids.REGOPER, Oids.REGOPERATOR -> known(UserOperator.find(catalog, oid), BuiltInObjects.CLASS_OPERATOR, oid);
+case Oids.REGNAMESPACE -> known(catalog.namespace(oid), BuiltInObjects.CLASS_NAMESPACE, oid);
+case Oids.REGCOLLATION -> known(CollationCatalog.of(catalog).find(oid), Collation.CLASS, oid);
+default -> List.of();
+};
+}
+
+private static List<ObjectAddress> known(@Nullable Object object, int catalog, int oid) {
+return object == null ? List.of() : List.of(new ObjectAddress(catalog, oid, 0));
+}
 
     public static List<ObjectAddress> procedure(int oid) {
         return CatalogKeys.isUserDefined(oid) || ExtensionMembers.find(oid) != null

@@ -13,6 +13,7 @@ import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.TableFlags;
 import dev.mainstay.sql.catalog.Trigger;
+import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A mutable copy of a relation's descriptor, for the statement that creates or changes it.
@@ -198,5 +200,16 @@ public final class RelationDraft {
             throw SqlErrors.notSupported("cannot cluster on partial index \"" + index + "\"");
         }
         flags = flags.withClusteredIndex(found.oid());
+    }
+
+    /// Returns the names of the constraints, among which constraint triggers count.
+    public List<String> constraintNames() {
+        return Stream.concat(constraints.stream().map(Constraint::name), triggers.stream().filter(Trigger::isConstraint).map(Trigger::name)).toList();
+    }
+
+    public void checkNewConstraintName(String given) {
+        if (constraintNames().contains(given)) {
+            throw ObjectErrors.constraintExists(given, name);
+        }
     }
 }

@@ -249,10 +249,8 @@ final class RenameDdl {
     }
 
     private void renameConstraint(Relation relation, String old, String name) {
-        if (relation.constraint(name) != null) {
-            throw ObjectErrors.constraintExists(name, relation.name());
-        }
         var draft = new RelationDraft(relation);
+draft.checkNewConstraintName(name);
         draft.constraints.replaceAll(
                 known -> known.name().equals(old) ? known.withName(name) : known);
         ddl.put(draft.build());

@@ -212,11 +212,7 @@ public final class KeyConstraintDdl {
     /// taken.
     String reserve(RelationDraft table, String given) {
         new NameAvailability(ddl).exists(table.namespace, given, false);
-        for (var constraint : table.constraints) {
-            if (constraint.name().equals(given)) {
-                throw ObjectErrors.constraintExists(given, table.name);
-            }
-        }
+        table.checkNewConstraintName(given);
         naming.reserve(given);
         return given;
     }

@@ -115,12 +115,7 @@ final class AlterTableState {
                     draft.options =
                             StorageParameters.ofRelation(draft.kind)
                                     .change(draft.options, options, isReset);
-            case AlterTableCmd.SetLogged(var isLogged) -> {
-                if (!isLogged) {
-                    new ReplicaIdentityDdl(ddl, draft).checkMayBeUnlogged();
-                }
-                draft.isUnlogged = !isLogged;
-            }
+            case AlterTableCmd.SetLogged(var isLogged) -> setUnlogged(!isLogged);
             case AlterTableCmd.ReplicaIdentity identity ->
                     new ReplicaIdentityDdl(ddl, draft).set(identity);
             case AlterTableCmd.DropOids _ -> {}
@@ -135,6 +130,24 @@ final class AlterTableState {
             case AlterTableCmd.ClusterOn(var name) -> draft.clusterOn(name);
             case AlterTableCmd.RowSecurity(var what) -> PolicyDdl.setSwitch(draft, what);
             default -> new InapplicableActions().apply(action);
+        }
+    }
+
+    /// Changes the persistence of the relation and of the sequences that it owns. As in PostgreSQL,
+    /// a partitioned table stays as it is.
+    private void setUnlogged(boolean isUnlogged) {
+        if (isUnlogged) {
+            new ReplicaIdentityDdl(ddl, draft).checkMayBeUnlogged();
+        }
+        if (isUnlogged == draft.isUnlogged || before.isPartitioned()) {
+            return;
+        }
+        draft.isUnlogged = isUnlogged;
+        for (var other : ddl.view().relationsMentioning(draft.oid)) {
+            var sequence = other.sequence();
+            if (sequence != null && sequence.ownerTable() == draft.oid) {
+                ddl.put(other.withIsUnlogged(isUnlogged));
+            }
         }
     }
 

@@ -65,21 +65,14 @@ final class CheckConstraintDdl {
                     column == null ? null : column.name(),
                     "check",
                     table.namespace,
-                    names(table));
+                    table.constraintNames());
         }
         for (var other : table.constraints) {
-            if (other.name().equals(given)) {
-                throw SqlErrors.duplicateObject(
-                        other.kind() == ConstraintKind.CHECK
-                                ? "check constraint \"" + given + "\" already exists"
-                                : "constraint \"%s\" for relation \"%s\" already exists"
-                                        .formatted(given, table.name));
-            }
-        }
-        return given;
-    }
-
-    static List<String> names(RelationDraft table) {
-        return table.constraints.stream().map(Constraint::name).toList();
+            if (other.kind() == ConstraintKind.CHECK && other.name().equals(given)) {
+throw SqlErrors.duplicateObject("check constraint \"" + given + "\" already exists");
+}
+}
+table.checkNewConstraintName(given);
+return given;
     }
 }

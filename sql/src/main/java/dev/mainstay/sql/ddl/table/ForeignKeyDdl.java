@@ -368,11 +368,9 @@ final class ForeignKeyDdl {
                     GeneratedNames.columns(columns),
                     "fkey",
                     table.namespace,
-                    CheckConstraintDdl.names(table));
+                    table.constraintNames());
         }
-        if (CheckConstraintDdl.names(table).contains(given)) {
-            throw ObjectErrors.constraintExists(given, table.name);
-        }
+        table.checkNewConstraintName(given);
         return given;
     }
 }

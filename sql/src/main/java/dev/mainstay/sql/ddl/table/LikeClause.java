@@ -170,7 +170,7 @@ final class LikeClause {
                 != null) {
             return;
         }
-        if (CheckConstraintDdl.names(table).contains(check.name())) {
+        if (table.constraintNames().contains(check.name())) {
             throw SqlErrors.duplicateObject(
                     "check constraint \"" + check.name() + "\" already exists");
         }

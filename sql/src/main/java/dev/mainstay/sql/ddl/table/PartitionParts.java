@@ -204,7 +204,7 @@ final class PartitionParts {
         }
         var f = requireNonNull(key.foreign());
         var wanted = f.withSetColumns(columns.numbers(parent, f.setColumns()));
-        var names = CheckConstraintDdl.names(child);
+        var names = child.constraintNames();
         var referencing = columns.numbers(parent, key.columns());
         var own =
                 child.constraints.stream()

@@ -56,7 +56,7 @@ final class ReferencedPartitions {
                                         columns,
                                         "fkey",
                                         table.namespace,
-                                        Set.copyOf(CheckConstraintDdl.names(table))),
+                                        Set.copyOf(table.constraintNames())),
                                 key.kind())
                         .withColumns(key.columns())
                         .withIndex(InheritanceTree.childPart(partition, key.index()));

@@ -65,6 +65,9 @@ public final class TriggerDdl {
         var function = function(statement.funcname());
         var draft = new RelationDraft(table);
         int oid = allocateOrReplace(draft, statement);
+if (statement.isConstraint()) {
+draft.checkNewConstraintName(statement.trigname());
+}
         draft.triggers.add(
                 new Trigger(
                         oid,
@@ -293,7 +296,7 @@ public final class TriggerDdl {
                                             ddl.current(table.inheritance().parents().getFirst())
                                                     .name()));
         }
-        if (table.triggers().stream().anyMatch(other -> other.name().equals(name))) {
+        if (!name.equals(old) && table.triggers().stream().anyMatch(other -> other.name().equals(name))) {
             throw ObjectErrors.triggerExists(name, table.name());
         }
         var draft = new RelationDraft(table);

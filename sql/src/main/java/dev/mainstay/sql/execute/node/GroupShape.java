@@ -22,6 +22,10 @@ final class GroupShape {
     final Evaluator[] keys;
     final AggregateStep[] steps;
 
+    /// Whether some key is no plain column. A row then spills with its keys: computed again, a key
+    /// such as `random()` could be that of a group that has been returned.
+    final boolean computesKeys;
+
     /// The equality of each key; null for a key that depends on the others.
     final @Nullable HashableEquality[] equalities;
 
@@ -37,6 +41,7 @@ final class GroupShape {
         this.plan = plan;
         width = plan.width();
         keys = Evaluators.compile(plan.keys(), execution);
+computesKeys = !plan.keys().stream().allMatch(Expr.Slot.class::isInstance);
         steps = new AggregateStep[plan.aggregates().size()];
         for (int i = 0; i < steps.length; i++) {
             steps[i] = new AggregateStep(plan.aggregates().get(i), execution);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates an unsorted input by hashing, for one or several grouping sets.
@@ -41,7 +42,7 @@ final class HashAggregateRows implements Rows {
             for (var set : shape.sets) {
                 filled.add(new Filled(new HashGroups(shape, set, 0), set));
             }
-            fill(input::next);
+            fill(input::next, false);
             filled.forEach(one -> one.groups().beginEmpty(nothing));
         }
         while (true) {
@@ -52,7 +53,7 @@ final class HashAggregateRows implements Rows {
                     return null;
                 }
                 filled.add(new Filled(new HashGroups(shape, more.set(), more.level()), more.set()));
-                fill(RowSource.of(more.rows()));
+                fill(RowSource.of(more.rows()), shape.computesKeys);
                 more.rows().close();
                 continue;
             }
@@ -64,11 +65,17 @@ final class HashAggregateRows implements Rows {
         }
     }
 
-    private void fill(RowSource rows) {
+    /// @param hasKeys whether each row is a pair of the keys and the input row
+    private void fill(RowSource rows, boolean hasKeys) {
         @Nullable Object[] keys = new @Nullable Object[shape.keys.length];
         for (var row = rows.next(); row != null; row = rows.next()) {
             execution.checkCancelled();
-            shape.fillKeys(keys, row);
+            if (hasKeys) {
+keys = (Object[]) Objects.requireNonNull(row[0]);
+row = (Object[]) Objects.requireNonNull(row[1]);
+} else {
+shape.fillKeys(keys, row);
+}
             for (var one : filled) {
                 one.groups().add(keys, row);
             }

@@ -77,7 +77,7 @@ final class HashGroups {
                 if (spilled == null) {
                     spilled = new HashPartitions(level);
                 }
-                spilled.add(hash, row);
+                spilled.add(hash, shape.computesKeys ? new Object[] {keys, row} : row);
                 return;
             }
             group = begin(hash, keys, row);
