@@ -11,7 +11,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.ParameterSensitivity;
 import dev.mainstay.sql.plan.Planner;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -156,12 +155,10 @@ final class StatementPlanner {
         var columns = Planner.columns(query);
         var described = new ArrayList<ResultColumn>(columns.size());
         for (var column : columns) {
-            var type = catalog.requireType(column.type());
-            int typmod = column.typmod();
-            while (type.kind() == TypeKind.DOMAIN) {
-                typmod = type.baseTypmod();
-                type = catalog.requireType(type.base());
-            }
+            var type = catalog.requireBaseType(column.type());
+            int typmod =
+                    catalog.requireType(column.type())
+                            .baseTypmod(column.typmod(), catalog::requireType);
             described.add(
                     new ResultColumn(
                             column.name(),

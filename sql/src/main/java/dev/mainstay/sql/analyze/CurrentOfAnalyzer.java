@@ -32,12 +32,8 @@ final class CurrentOfAnalyzer {
                         CURRENT_OF,
                         Oids.TID,
                         -1,
-                        false,
-                        false,
-                        false,
                         Expr.Form.CALL,
                         List.of(name(scope, written), oid),
-                        null,
                         0);
         var ctid = new Expr.Var(table.entry(), CTID, Oids.TID, -1, 0, 0);
         return new Expr.OperatorCall(

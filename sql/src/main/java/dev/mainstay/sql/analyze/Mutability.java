@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.ProcedureCatalog;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -61,10 +60,7 @@ public final class Mutability {
     }
 
     private boolean isTextFixed(int oid, String direction) {
-        var type = catalog.type(oid);
-        while (type != null && type.kind() == TypeKind.DOMAIN) {
-            type = catalog.type(type.base());
-        }
+        var type = catalog.baseType(oid);
         return type != null && BuiltInProcedures.isTextFixed(type, direction);
     }
 

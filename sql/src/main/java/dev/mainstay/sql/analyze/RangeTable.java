@@ -116,7 +116,7 @@ final class RangeTable {
     static NamespaceItem subquery(
             QueryScope scope, Query query, boolean isLateral, @Nullable Alias alias) {
         var shown = alias == null ? "unnamed_subquery" : alias.aliasname();
-        var entry = subqueryEntry(query, shown);
+        var entry = query.asSubquery(shown);
         var names = new ArrayList<>(entry.columns());
         rename("table", shown, names, alias);
         return scope.add(
@@ -162,20 +162,5 @@ final class RangeTable {
                     "%s \"%s\" has %d columns available but %d columns specified"
                             .formatted(what, table, available, alias.colnames().size()));
         }
-    }
-
-    /// Returns the range table entry of a subquery that is not lateral.
-    static RangeEntry.Subquery subqueryEntry(Query query, String alias) {
-        var names = new ArrayList<String>();
-        var types = new ArrayList<Integer>();
-        var typmods = new ArrayList<Integer>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                names.add(target.name());
-                types.add(target.expression().type());
-                typmods.add(target.expression().typmod());
-            }
-        }
-        return new RangeEntry.Subquery(query, 0, false, alias, names, types, typmods);
     }
 }

@@ -166,7 +166,7 @@ final class SearchCycleRewrite {
             RangeEntry.Subquery entry, Query query, List<Expr> added, String alias) {
         LevelShift.raise(query, 1);
         var outer = new Query();
-        var inner = RangeTable.subqueryEntry(query, alias);
+        var inner = query.asSubquery(alias);
         outer.range.add(inner);
         outer.wrappedColumns = width;
 
@@ -187,7 +187,7 @@ final class SearchCycleRewrite {
         for (int i = 0; i < added.size(); i++) {
             outer.targets.add(new Target(added.get(i), names.get(i).name(), 0, false, 0, 0, 0));
         }
-        return RangeTable.subqueryEntry(outer, entry.alias());
+        return outer.asSubquery(entry.alias());
     }
 
     /// Builds a row of the named columns, preceded by `first` unless that is null.

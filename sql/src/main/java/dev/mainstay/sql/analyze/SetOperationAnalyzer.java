@@ -128,12 +128,7 @@ final class SetOperationAnalyzer {
         inner.resolvesUnknowns = false;
         inner.recursionBarrier = recursionBarrier;
         var query = SelectAnalyzer.analyze(inner, select);
-        var columns = new ArrayList<Expr>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                columns.add(target.expression());
-            }
-        }
+        var columns = query.results();
         int place = add(query);
         return new Part(new SetOperation.Leaf(place), select, columns);
     }
@@ -147,7 +142,7 @@ final class SetOperationAnalyzer {
     }
 
     private static RangeEntry.Subquery entry(Query query, int place) {
-        return RangeTable.subqueryEntry(query, "*SELECT* " + place);
+        return query.asSubquery("*SELECT* " + place);
     }
 
     private Part node(SelectStmt select, boolean isTop) {

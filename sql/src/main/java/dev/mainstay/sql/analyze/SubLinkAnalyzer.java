@@ -46,18 +46,8 @@ final class SubLinkAnalyzer {
         return SelectAnalyzer.analyze(inner, select);
     }
 
-    private static List<Expr> columns(Query query) {
-        var columns = new ArrayList<Expr>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                columns.add(target.expression());
-            }
-        }
-        return columns;
-    }
-
     private static Expr onlyColumn(Query query, int location) {
-        var columns = columns(query);
+        var columns = query.results();
         if (columns.size() != 1) {
             throw SqlErrors.syntax("subquery must return only one column").at(location);
         }
@@ -111,7 +101,7 @@ final class SubLinkAnalyzer {
             int location) {
         var left = ComparisonAnalyzer.fields(ExpressionAnalyzer.analyze(scope, test));
         var right = new ArrayList<Expr>();
-        for (var column : columns(query)) {
+        for (var column : query.results()) {
             // Negative numbers stand for the columns of the subquery's current row.
             right.add(new Expr.Param(-right.size() - 1, true, column.type(), column.typmod(), 0));
         }

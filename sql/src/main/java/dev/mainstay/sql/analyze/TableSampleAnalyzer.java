@@ -41,18 +41,7 @@ final class TableSampleAnalyzer {
         if (written.repeatable() != null) {
             arguments.add(argument(scope, written.repeatable(), Oids.FLOAT8, "REPEATABLE"));
         }
-        var call =
-                new Expr.FunctionCall(
-                        method,
-                        Oids.BOOL,
-                        -1,
-                        false,
-                        false,
-                        false,
-                        Expr.Form.CALL,
-                        arguments,
-                        null,
-                        0);
+        var call = new Expr.FunctionCall(method, Oids.BOOL, -1, Expr.Form.CALL, arguments, 0);
         return new FromAnalyzer.Item(
                 new FromItem.Entry(item.top().entry(), call), item.top(), item.namespace());
     }

@@ -37,22 +37,12 @@ final class TypeCatalog {
 
     /// Returns the base type of a domain, through nested domains; any other type is its own base.
     int base(int oid) {
-        var type = type(oid);
-        while (type.kind() == TypeKind.DOMAIN) {
-            type = type(type.base());
-        }
-        return type.oid();
+        return type(oid).baseType(this::type).oid();
     }
 
     /// Returns the typmod that goes with [#base]: a domain's own, or else `typmod`.
     int baseTypmod(int oid, int typmod) {
-        var type = type(oid);
-        int found = typmod;
-        while (type.kind() == TypeKind.DOMAIN) {
-            found = type.baseTypmod();
-            type = type(type.base());
-        }
-        return found;
+        return type(oid).baseTypmod(typmod, this::type);
     }
 
     /// Returns the element type of a true array, or 0.

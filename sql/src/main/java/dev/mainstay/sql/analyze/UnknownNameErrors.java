@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Texts;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the errors for unknown columns and tables, with a hint at similar names.
@@ -78,7 +79,7 @@ final class UnknownNameErrors {
                 if (entry instanceof RangeEntry.Join) {
                     continue;
                 }
-                int penalty = table == null ? 0 : distance(table, entry.alias());
+                int penalty = table == null ? 0 : Texts.editDistance(table, entry.alias());
                 if (penalty == 0 && entry.columns().contains(name)) {
                     return "There is a column named \""
                             + name
@@ -104,7 +105,7 @@ final class UnknownNameErrors {
         if (column.isEmpty() || penalty > distance) {
             return;
         }
-        int found = distance(column, name);
+        int found = Texts.editDistance(column, name);
         if (found > name.length() / 2) {
             return;
         }
@@ -124,23 +125,5 @@ final class UnknownNameErrors {
                 first = full;
             }
         }
-    }
-
-    /// Returns the Levenshtein distance, in characters.
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(changed, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 }

@@ -266,7 +266,23 @@ public interface CatalogView {
         return false;
     }
 
+    /// Returns the base type of a domain, or any other type itself. Null if there is no such type.
+    default @Nullable PgType baseType(int oid) {
+        var type = type(oid);
+        return type != null && type.kind() == TypeKind.DOMAIN ? baseType(type.base()) : type;
+    }
+
+    /// Like [#baseType], but returns the oid. An unknown type is its own base.
+    default int baseOid(int oid) {
+        var type = baseType(oid);
+        return type == null ? oid : type.oid();
+    }
+
     // Look-ups that throw the error of PostgreSQL for what does not exist.
+
+    default PgType requireBaseType(int oid) {
+        return requireType(oid).baseType(this::requireType);
+    }
 
     default PgType requireType(int oid) {
         var found = type(oid);

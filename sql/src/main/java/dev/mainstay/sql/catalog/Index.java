@@ -126,4 +126,26 @@ public record Index(
             return withKeyVersion(version).withCollator(collator.current());
         }
     }
+
+    /// Describes a btree index of one part that is in no catalog.
+    public static Index transientBtree(String name, Part part, boolean isPrimary) {
+        return new Index(
+                0,
+                name,
+                0,
+                List.of(part),
+                List.of(),
+                isPrimary,
+                isPrimary,
+                true,
+                null,
+                true,
+                true,
+                "btree",
+                Map.of(),
+                false,
+                List.of(),
+                List.of(),
+                false);
+    }
 }

@@ -93,7 +93,11 @@ public record Relation(
     ///   oid of an index or constraint for its expressions
     /// @param catalog as for [CatalogView#comment]
     /// @param column 0 for the whole object
-    public record Reference(int dependent, int catalog, int object, int column) {}
+    public record Reference(int dependent, int catalog, int object, int column) {
+        public ObjectAddress target() {
+            return new ObjectAddress(catalog, object, column);
+        }
+    }
 
     /// A sequence's definition; its current value is stored separately.
     ///

@@ -54,8 +54,13 @@ public final class DdlPermissions {
 
     /// @param kind the kind of object, for the error message
     public void checkOwner(DdlStatement.Resolved found, String kind) {
-        if (!hasPrivilegesOf(found.relation().owner())) {
-            throw SqlErrors.denied("must be owner of " + kind + " " + found.name());
+        checkOwner(found.relation().owner(), kind + " " + found.name());
+    }
+
+    /// @param object the object's kind and name, for the error message
+    public void checkOwner(int owner, String object) {
+        if (!hasPrivilegesOf(owner)) {
+            throw SqlErrors.denied("must be owner of " + object);
         }
     }
 
@@ -82,16 +87,13 @@ public final class DdlPermissions {
     }
 
     public void checkOwner(Namespace namespace) {
-        if (!hasPrivilegesOf(namespace.owner())) {
-            throw SqlErrors.denied("must be owner of schema " + namespace.name());
-        }
+        checkOwner(namespace.owner(), "schema " + namespace.name());
     }
 
     public void checkOwner(Routine routine) {
-        if (!hasPrivilegesOf(routine.owner())) {
-            var kind = routine.kind().name().toLowerCase(Locale.ROOT) + " ";
-            throw SqlErrors.denied("must be owner of " + kind + routine.name());
-        }
+        checkOwner(
+                routine.owner(),
+                routine.kind().name().toLowerCase(Locale.ROOT) + " " + routine.name());
     }
 
     /// Checks that the user may call a function, which an aggregate, operator or cast is about to
@@ -105,9 +107,7 @@ public final class DdlPermissions {
     }
 
     public void checkOwner(Extension extension) {
-        if (!hasPrivilegesOf(extension.owner())) {
-            throw SqlErrors.denied("must be owner of extension " + extension.name());
-        }
+        checkOwner(extension.owner(), "extension " + extension.name());
     }
 
     /// Checks the attribute CREATEDB, which the action needs.
@@ -118,9 +118,7 @@ public final class DdlPermissions {
     }
 
     public void checkOwner(PgDatabase database) {
-        if (!hasPrivilegesOf(database.owner())) {
-            throw SqlErrors.denied("must be owner of database " + database.name());
-        }
+        checkOwner(database.owner(), "database " + database.name());
     }
 
     /// Returns whether the current role owns the schema, and so may drop anything in it.

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.BooleanOption;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +46,7 @@ public final class DefinitionOptions {
 
     private DefElem.@Nullable Value value(String name) {
         var option = options.get(name);
-        if (option != null && option.arg() == null) {
-            throw StatementErrors.needsParameter(option.defname());
-        }
-        return option == null ? null : option.arg();
+        return option == null ? null : value(option);
     }
 
     public @Nullable String text(String name) {
@@ -90,5 +88,25 @@ public final class DefinitionOptions {
             throw SqlErrors.syntax(name + " requires an integer value");
         }
         return 0;
+    }
+
+    /// Returns options by their names, in the order written. Refuses a repeated option.
+    public static Map<String, DefElem> byName(List<DefElem> written) {
+        var options = new LinkedHashMap<String, DefElem>();
+        for (var option : written) {
+            if (options.put(option.defname(), option) != null) {
+                throw StatementErrors.conflictingOptions().at(option.location() + 1);
+            }
+        }
+        return options;
+    }
+
+    /// Returns the value of an option that needs one.
+    public static DefElem.Value value(DefElem option) {
+        var value = option.arg();
+        if (value == null) {
+            throw StatementErrors.needsParameter(option.defname());
+        }
+        return value;
     }
 }

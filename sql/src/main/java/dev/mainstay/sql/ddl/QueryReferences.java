@@ -106,16 +106,11 @@ public final class QueryReferences {
         var cast =
                 source == null
                         ? null
-                        : UserCast.find(catalog, base(source.type(), catalog), part.type());
+                        : UserCast.find(catalog, catalog.baseOid(source.type()), part.type());
         if (cast != null) {
             found.add(cast.address());
         }
         return found;
-    }
-
-    private static int base(int oid, CatalogView catalog) {
-        var type = catalog.type(oid);
-        return type == null || type.base() == 0 ? oid : base(type.base(), catalog);
     }
 
     private static List<ObjectAddress> routines(Expr part, CatalogView catalog) {
@@ -143,20 +138,24 @@ public final class QueryReferences {
         if (kind != null) {
             return List.of(new ObjectAddress(kind.catalog(), oid, 0));
         }
-        
-        return switch (type) {
-case Oids.REGTYPE -> known(catalog.type(oid), BuiltInObjects.CLASS_TYPE, oid);
-case Oids.REGPROC, Oids.REGPROCEDURE -> known(catalog.routine(oid), BuiltInObjects.CLASS_PROCEDURE, oid);
-case Oids.REGOPER, Oids.REGOPERATOR -> known(UserOperator.find(catalog, oid), BuiltInObjects.CLASS_OPERATOR, oid);
-case Oids.REGNAMESPACE -> known(catalog.namespace(oid), BuiltInObjects.CLASS_NAMESPACE, oid);
-case Oids.REGCOLLATION -> known(CollationCatalog.of(catalog).find(oid), Collation.CLASS, oid);
-default -> List.of();
-};
-}
 
-private static List<ObjectAddress> known(@Nullable Object object, int catalog, int oid) {
-return object == null ? List.of() : List.of(new ObjectAddress(catalog, oid, 0));
-}
+        return switch (type) {
+            case Oids.REGTYPE -> known(catalog.type(oid), BuiltInObjects.CLASS_TYPE, oid);
+            case Oids.REGPROC, Oids.REGPROCEDURE ->
+                    known(catalog.routine(oid), BuiltInObjects.CLASS_PROCEDURE, oid);
+            case Oids.REGOPER, Oids.REGOPERATOR ->
+                    known(UserOperator.find(catalog, oid), BuiltInObjects.CLASS_OPERATOR, oid);
+            case Oids.REGNAMESPACE ->
+                    known(catalog.namespace(oid), BuiltInObjects.CLASS_NAMESPACE, oid);
+            case Oids.REGCOLLATION ->
+                    known(CollationCatalog.of(catalog).find(oid), Collation.CLASS, oid);
+            default -> List.of();
+        };
+    }
+
+    private static List<ObjectAddress> known(@Nullable Object object, int catalog, int oid) {
+        return object == null ? List.of() : List.of(new ObjectAddress(catalog, oid, 0));
+    }
 
     public static List<ObjectAddress> procedure(int oid) {
         return CatalogKeys.isUserDefined(oid) || ExtensionMembers.find(oid) != null

@@ -204,7 +204,10 @@ public final class RelationDraft {
 
     /// Returns the names of the constraints, among which constraint triggers count.
     public List<String> constraintNames() {
-        return Stream.concat(constraints.stream().map(Constraint::name), triggers.stream().filter(Trigger::isConstraint).map(Trigger::name)).toList();
+        return Stream.concat(
+                        constraints.stream().map(Constraint::name),
+                        triggers.stream().filter(Trigger::isConstraint).map(Trigger::name))
+                .toList();
     }
 
     public void checkNewConstraintName(String given) {

@@ -15,7 +15,6 @@ import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
@@ -177,11 +176,7 @@ public final class StoredSqlWriter {
     }
 
     private boolean isBoolean(int oid) {
-        var type = ddl.view().type(oid);
-        while (type != null && type.kind() == TypeKind.DOMAIN) {
-            type = ddl.view().type(type.base());
-        }
-        return type != null && type.oid() == Oids.BOOL;
+        return ddl.view().baseOid(oid) == Oids.BOOL;
     }
 
     /// Analyzes the default of a function's parameter.

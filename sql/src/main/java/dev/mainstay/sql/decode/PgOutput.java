@@ -12,7 +12,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableRules;
 import dev.mainstay.sql.setting.NameList;
@@ -196,10 +195,7 @@ final class PgOutput implements OutputPlugin {
 
     /// Returns the name of a column's type, and for a domain that of its base type.
     private static TypeName typeName(DecodedTable table, Column column) {
-        var type = table.type(column);
-        while (type.kind() == TypeKind.DOMAIN) {
-            type = Objects.requireNonNull(table.catalog.type(type.base()));
-        }
+        var type = table.type(column).baseType(table.catalog::requireType);
         return new TypeName(
                 column.type(),
                 type.namespace() == BuiltInObjects.PG_CATALOG ? "" : table.schema(type.namespace()),

@@ -3,6 +3,7 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,10 @@ record CurrentNames(
         if (function != null) {
             for (var parameter : function.parameters()) {
                 if (parameter.isInput() && ++at == number && !parameter.name().isEmpty()) {
-                    var name = SqlQuoting.quote(parameter.name());
-                    return isQualified ? SqlQuoting.quote(function.name()) + "." + name : name;
+                    var name = IdentifierQuoting.quote(parameter.name());
+                    return isQualified
+                            ? IdentifierQuoting.quote(function.name()) + "." + name
+                            : name;
                 }
             }
         }
@@ -62,7 +65,9 @@ record CurrentNames(
     /// @param isHidden whether a WITH item hides the name, so that it needs its schema
     String qualified(Relation relation, boolean isHidden) {
         return isHidden
-                ? objects.schema(relation.namespace()) + "." + SqlQuoting.quote(relation.name())
+                ? objects.schema(relation.namespace())
+                        + "."
+                        + IdentifierQuoting.quote(relation.name())
                 : objects.relation(relation);
     }
 

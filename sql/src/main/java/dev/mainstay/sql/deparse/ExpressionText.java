@@ -69,7 +69,7 @@ final class ExpressionText {
             }
             case Expr.NextValue e -> {
                 var sequence = out.names.relation(e.sequence());
-                var name = SqlQuoting.literal(out.names.qualified(sequence, false));
+                var name = LiteralText.quoted(out.names.qualified(sequence, false));
                 out.add("nextval(" + name + "::regclass)");
             }
             case Expr.Collate e when e.input() != null -> write(out, e.argument(), showsImplicit);

@@ -32,7 +32,7 @@ final class LiteralText {
             } else if (isPlain && constant.type() != Oids.UNKNOWN) {
                 out.add(text);
             } else {
-                out.add(SqlQuoting.literal(text));
+                out.add(quoted(text));
             }
         }
         boolean isLabelled =
@@ -79,5 +79,10 @@ final class LiteralText {
                                     || text.toLowerCase(java.util.Locale.ROOT).indexOf('e') >= 0);
             default -> false;
         };
+    }
+
+    /// Returns a string literal in which backslashes are ordinary characters.
+    static String quoted(String text) {
+        return "'" + text.replace("'", "''") + "'";
     }
 }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.query.Query.Command;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.Query.Target;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -178,7 +179,7 @@ final class ModifyText {
         if (inference != null) {
             var keys = new ArrayList<String>();
             query.arbiterColumns.forEach(
-                    column -> keys.add(SqlQuoting.quote(target().column(column).name())));
+                    column -> keys.add(IdentifierQuoting.quote(target().column(column).name())));
             out.unqualified(() -> {
                 inference.expressions().forEach(key -> keys.add(key(key)));
                 out.add("(" + String.join(", ", keys) + ")");

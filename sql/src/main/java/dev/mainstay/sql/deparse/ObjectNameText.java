@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +92,9 @@ public final class ObjectNameText {
 
     private String qualified(int namespace, String name, boolean isVisible) {
         boolean isPlain = isForStorage ? namespace == PG_CATALOG : isVisible;
-        return isPlain ? SqlQuoting.quote(name) : schema(namespace) + "." + SqlQuoting.quote(name);
+        return isPlain
+                ? IdentifierQuoting.quote(name)
+                : schema(namespace) + "." + IdentifierQuoting.quote(name);
     }
 
     /// Returns the quoted name of a schema.
@@ -99,7 +102,7 @@ public final class ObjectNameText {
         var schema = catalog.namespace(namespace);
         return schema == null
                 ? Integer.toUnsignedString(namespace)
-                : SqlQuoting.quote(schema.name());
+                : IdentifierQuoting.quote(schema.name());
     }
 
     /// Returns a type's name as `format_type` does.

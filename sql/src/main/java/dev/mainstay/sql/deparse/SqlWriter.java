@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Nesting;
 import java.util.List;
 import java.util.function.Consumer;
@@ -69,7 +70,7 @@ final class SqlWriter {
     }
 
     SqlWriter name(String name) {
-        return add(SqlQuoting.quote(name));
+        return add(IdentifierQuoting.quote(name));
     }
 
     CatalogView catalog() {

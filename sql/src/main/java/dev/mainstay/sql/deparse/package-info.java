@@ -4,7 +4,7 @@
 ///
 /// Start at [Deparser], then read [QueryText] and [ExpressionText].
 ///
-/// **Entry and output:** [Deparser], [DeparseStyle], [SqlWriter], [SqlQuoting].
+/// **Entry and output:** [Deparser], [DeparseStyle], [SqlWriter].
 ///
 /// **Queries:** [QueryText], [ModifyText], [CteText], [FromText], [GroupText], [ClauseText],
 /// [WindowText].

@@ -34,4 +34,11 @@ public final class ValueErrors {
                         + most
                         + ")");
     }
+
+    public static SqlException nullInColumn(String column, String relation) {
+        return new SqlException(
+                SqlState.NOT_NULL_VIOLATION,
+                "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
+                        .formatted(column, relation));
+    }
 }

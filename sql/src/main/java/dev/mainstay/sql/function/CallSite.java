@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.InetText;
@@ -9,6 +10,7 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Texts;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The context of a function call, like PostgreSQL's `FunctionCallInfo`: what a polymorphic or
 /// session-dependent function needs besides its arguments. There is one object per expression and
@@ -88,5 +90,19 @@ public record CallSite(
             case Oids.INET -> InetText.host((Inet) value) + "/" + ((Inet) value).bits();
             default -> format(type, value);
         };
+    }
+
+    /// Returns the base type of a domain, or any other type itself.
+    public PgType baseType(PgType type) {
+        var base = type.kind() == TypeKind.DOMAIN ? env().catalog().baseType(type.base()) : null;
+        return base == null ? type : base;
+    }
+
+    /// Returns the value, after checking it against the constraints if its type is a domain.
+    public <T extends @Nullable Object> T checked(PgType type, T value) {
+        if (type.kind() == TypeKind.DOMAIN) {
+            env().formats().names().checkDomain(type.oid(), value);
+        }
+        return value;
     }
 }

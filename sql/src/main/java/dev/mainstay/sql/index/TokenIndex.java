@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.index.TokenQuery.Token;
 import dev.mainstay.sql.kind.IndexMethod;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -59,8 +58,7 @@ public final class TokenIndex {
     }
 
     public static PgType base(int oid, IntFunction<PgType> typeOf) {
-        var type = typeOf.apply(oid);
-        return type.kind() == TypeKind.DOMAIN ? base(type.base(), typeOf) : type;
+        return typeOf.apply(oid).baseType(typeOf);
     }
 
     private static boolean isGrouped(Tokenizer tokenizer) {

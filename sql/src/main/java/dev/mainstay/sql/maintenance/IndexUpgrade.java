@@ -6,13 +6,13 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.dispatch.CatalogRepair;
-import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.DiscardingClient;
 import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.statemachine.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -221,7 +221,7 @@ public final class IndexUpgrade {
     private static String name(CatalogSnapshot catalog, Index index) {
         var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
         var schema = Objects.requireNonNull(catalog.namespace(table.namespace()));
-        return SqlQuoting.quote(schema.name(), index.name());
+        return IdentifierQuoting.quote(schema.name(), index.name());
     }
 
     /// Returns the error of a rebuild that has failed for good, else null. Throws an error that a

@@ -1,11 +1,8 @@
 package dev.mainstay.sql.partition;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.PartitionKey;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,13 +22,8 @@ public final class KeyOrder implements Comparator<KeyOrder.Cut> {
     public KeyOrder(PartitionKey key, CatalogView catalog) {
         types =
                 key.parts().stream()
-                        .map(part -> part.collator().applyTo(base(part.type(), catalog)))
+                        .map(part -> part.collator().applyTo(catalog.requireBaseType(part.type())))
                         .toList();
-    }
-
-    private static PgType base(int oid, CatalogView catalog) {
-        var type = requireNonNull(catalog.type(oid));
-        return type.kind() == TypeKind.DOMAIN ? base(type.base(), catalog) : type;
     }
 
     /// Returns the type of each part of the key; of a domain, its base type.

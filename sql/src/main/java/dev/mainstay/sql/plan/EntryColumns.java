@@ -3,13 +3,11 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The columns that a scan can read from the entries of a secondary index, without fetching rows.
@@ -31,24 +29,19 @@ public record EntryColumns(List<Column> ofIndex, List<Column> ofRowKey) {
             Relation table, @Nullable Index index, CatalogView catalog) {
         var columns = new ArrayList<Column>();
         for (var part : index == null ? List.<Index.Part>of() : index.parts()) {
-            var type = base(part.type(), catalog);
+            var type = catalog.requireBaseType(part.type());
             var decoder = KeyDecoder.of(part.collator().applyTo(type), part.keyVersion());
             if (decoder == null) {
                 break;
             }
             boolean isColumn =
                     part.column() > 0
-                            && base(table.column(part.column()).type(), catalog).oid()
+                            && catalog.requireBaseType(table.column(part.column()).type()).oid()
                                     == type.oid();
             columns.add(
                     new Column(isColumn ? part.column() : 0, type, decoder, part.isDescending()));
         }
         return columns;
-    }
-
-    private static PgType base(int oid, CatalogView catalog) {
-        var type = Objects.requireNonNull(catalog.type(oid));
-        return type.kind() == TypeKind.DOMAIN ? base(type.base(), catalog) : type;
     }
 
     /// Returns whether the entries hold a column, which is numbered as in [Plan.SeqScan].

@@ -5,7 +5,6 @@ import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.CollatedOperators;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -119,11 +118,7 @@ record IndexExpressions(
     /// `varchar`.
     static int family(QueryLevel level, Index.Part part) {
         int family = OperatorFamilies.family(part);
-        var type = level.planning.context.catalog().type(part.type());
-        while (type != null && type.kind() == TypeKind.DOMAIN) {
-            type = level.planning.context.catalog().type(type.base());
-        }
-        boolean isPadded = type != null && type.oid() == Oids.BPCHAR;
+        boolean isPadded = level.planning.context.catalog().baseOid(part.type()) == Oids.BPCHAR;
         return LikePrefix.PADDED_FAMILIES.contains(CollatedOperators.plain(family)) && !isPadded
                 ? 0
                 : family;

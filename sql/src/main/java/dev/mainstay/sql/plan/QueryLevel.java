@@ -168,12 +168,7 @@ final class QueryLevel {
             throw new IllegalStateException("not merged: " + column);
         }
         var preprocessor = new ExpressionPreprocessor(this, source.scope());
-        var results = new ArrayList<Expr>();
-        for (var target : source.scope().query.targets) {
-            if (!target.isJunk()) {
-                results.add(target.expression());
-            }
-        }
+        var results = source.scope().query.results();
         var expression =
                 column.attribute() > 0
                         ? preprocessor.apply(results.get(column.attribute() - 1))

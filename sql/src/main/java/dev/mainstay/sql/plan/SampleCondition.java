@@ -25,16 +25,7 @@ final class SampleCondition {
                         array(Oids.FLOAT8, given.subList(1, given.size())));
         var call =
                 new Expr.FunctionCall(
-                        method.function(),
-                        Oids.BOOL,
-                        -1,
-                        false,
-                        false,
-                        false,
-                        Expr.Form.CALL,
-                        arguments,
-                        null,
-                        0);
+                        method.function(), Oids.BOOL, -1, Expr.Form.CALL, arguments, 0);
         return new JoinTree.Inner(List.of(table), List.of(new JoinTree.Condition(scope, call)));
     }
 

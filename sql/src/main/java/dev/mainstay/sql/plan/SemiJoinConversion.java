@@ -4,7 +4,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -188,24 +187,10 @@ final class SemiJoinConversion {
                 || !TableSets.contains(level.bits(left), outside.entries())) {
             return null;
         }
-        int entry = level.add(subquery(link.query()), scope);
+        int entry = level.add(link.query().asSubquery("ANY_subquery"), scope);
         var right = builder.entry(entry, isNullable);
         var condition = new JoinTree.Condition(scope, compared(test, entry - scope.offset));
         return join(false, left, right, List.of(condition));
-    }
-
-    private static RangeEntry.Subquery subquery(Query query) {
-        var columns = new ArrayList<String>();
-        var types = new ArrayList<Integer>();
-        var typmods = new ArrayList<Integer>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                columns.add(target.name());
-                types.add(target.expression().type());
-                typmods.add(target.expression().typmod());
-            }
-        }
-        return new RangeEntry.Subquery(query, 0, false, "ANY_subquery", columns, types, typmods);
     }
 
     /// Rewrites the comparison of IN to read the subquery's columns from range entry `entry`.

@@ -286,4 +286,30 @@ public final class Query {
             @Nullable Expr where,
             int excludedEntry)
             implements QueryOnConflictBuilder.With {}
+
+    /// Returns the expressions of the targets that are not junk.
+    public List<Expr> results() {
+        var results = new ArrayList<Expr>();
+        for (var target : targets) {
+            if (!target.isJunk()) {
+                results.add(target.expression());
+            }
+        }
+        return results;
+    }
+
+    /// Returns this query as the range table entry of a subquery that is not lateral.
+    public RangeEntry.Subquery asSubquery(String alias) {
+        var names = new ArrayList<String>();
+        var types = new ArrayList<Integer>();
+        var typmods = new ArrayList<Integer>();
+        for (var target : targets) {
+            if (!target.isJunk()) {
+                names.add(target.name());
+                types.add(target.expression().type());
+                typmods.add(target.expression().typmod());
+            }
+        }
+        return new RangeEntry.Subquery(this, 0, false, alias, names, types, typmods);
+    }
 }

@@ -76,7 +76,7 @@ final class RoutineCursors {
         frame.set(variable, name);
     }
 
-    private static void finish(StatementResult result) {
+    static void finish(StatementResult result) {
         try (var rows = result.rows()) {
             while (rows.next() != null) {}
         }

@@ -117,7 +117,7 @@ sealed interface RoutineQuery {
             StatementResult result = null;
             for (var statement : frame.host.parse(sql)) {
                 if (result != null) {
-                    finish(result);
+                    RoutineCursors.finish(result);
                 }
                 result = frame.host.run(new EmbeddedSql(sql, statement), bindings, isLasting);
             }
@@ -125,12 +125,6 @@ sealed interface RoutineQuery {
                 throw SqlErrors.syntax("EXECUTE of an empty text");
             }
             return result;
-        }
-
-        private static void finish(StatementResult result) {
-            try (var rows = result.rows()) {
-                while (rows.next() != null) {}
-            }
         }
 
         @Override

@@ -25,10 +25,7 @@ final class RowTypes {
 
     /// Returns the fields of a composite type or of a domain over one, or null for any other type.
     static @Nullable NamedTypes of(CatalogView catalog, int oid) {
-        var type = catalog.type(oid);
-        while (type != null && type.kind() == TypeKind.DOMAIN) {
-            type = catalog.type(type.base());
-        }
+        var type = catalog.baseType(oid);
         var relation =
                 type == null || type.kind() != TypeKind.COMPOSITE
                         ? null

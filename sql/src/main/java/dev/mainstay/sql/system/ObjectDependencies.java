@@ -190,10 +190,7 @@ public final class ObjectDependencies {
                 DependencyType.AUTO);
         add(self, new ObjectAddress(kind, member.object(), 0), DependencyType.AUTO);
         for (var used : member.references()) {
-            add(
-                    self,
-                    new ObjectAddress(used.catalog(), used.object(), used.column()),
-                    DependencyType.NORMAL);
+            add(self, used.target(), DependencyType.NORMAL);
         }
         for (int column : member.columns()) {
             add(self, relation(member.object(), column), DependencyType.NORMAL);
@@ -218,10 +215,7 @@ public final class ObjectDependencies {
             add(self, type(routine.returnType()), DependencyType.INTERNAL);
         }
         for (var reference : routine.references()) {
-            add(
-                    self,
-                    new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
-                    DependencyType.NORMAL);
+            add(self, reference.target(), DependencyType.NORMAL);
         }
     }
 
@@ -258,7 +252,7 @@ public final class ObjectDependencies {
                     check == 0
                             ? self
                             : new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, check, 0),
-                    new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
+                    reference.target(),
                     DependencyType.NORMAL);
         }
     }
@@ -429,8 +423,7 @@ public final class ObjectDependencies {
         int dependent = reference.dependent();
         if (dependent == relation.oid()) {
             // The partition key. The table cannot lose one of its columns.
-            var used =
-                    new ObjectAddress(reference.catalog(), reference.object(), reference.column());
+            var used = reference.target();
             if (reference.object() == dependent) {
                 add(used, relation(dependent, 0), DependencyType.INTERNAL);
             } else {
@@ -456,10 +449,7 @@ public final class ObjectDependencies {
                         && (index == null || !index.isExclusion())
                         && self.catalog() != BuiltInObjects.CLASS_TRIGGER
                         && self.catalog() != BuiltInObjects.CLASS_POLICY;
-        add(
-                self,
-                new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
-                isOwnColumn ? DependencyType.AUTO : DependencyType.NORMAL);
+        add(self, reference.target(), isOwnColumn ? DependencyType.AUTO : DependencyType.NORMAL);
     }
 
     /// Returns the catalog of a dependent that is a policy, a trigger or a constraint.

@@ -116,10 +116,7 @@ final class TypeTables {
     /// Adds the columns from `typinput` to `typmodout`.
     private static void functions(SystemRowBuilder cells, CatalogView catalog, PgType type) {
         if (type.kind() == TypeKind.DOMAIN) {
-            var base = type;
-            while (base != null && base.kind() == TypeKind.DOMAIN) {
-                base = catalog.type(base.base());
-            }
+            var base = catalog.baseType(type.base());
             var output = base == null ? 0L : output(base.oid(), "typoutput", base);
             var send = base == null ? 0L : output(base.oid(), "typsend", base);
             cells.value(SeedRows.procedure("domain_in"))

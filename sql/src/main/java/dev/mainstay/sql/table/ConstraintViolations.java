@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Query;
@@ -42,10 +43,7 @@ final class ConstraintViolations {
     }
 
     SqlException notNull(Column column, @Nullable Object[] row) {
-        return new SqlException(
-                        SqlState.NOT_NULL_VIOLATION,
-                        "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
-                                .formatted(column.name(), table.name()))
+        return ValueErrors.nullInColumn(column.name(), table.name())
                 .withDetail(failingRow(row))
                 .about(schema(), table.name(), column.name(), null, null);
     }

@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.index.TokenIndex;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.sql.row.KeyEncoder;
@@ -52,10 +51,7 @@ public class IndexKeys {
         this.storage = storage;
         tokens = index.isBtree() ? null : new TokenIndex(index, typeOf);
         for (var part : tokens == null ? index.parts() : List.<Index.Part>of()) {
-            var type = typeOf.apply(part.type());
-            while (type.kind() == TypeKind.DOMAIN) {
-                type = typeOf.apply(type.base());
-            }
+            var type = typeOf.apply(part.type()).baseType(typeOf);
             forms.add(
                     part.collator().isCurrent()
                             ? KeyEncoder.of(part.collator().applyTo(type), part.keyVersion())

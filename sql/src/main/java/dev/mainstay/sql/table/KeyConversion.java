@@ -7,7 +7,6 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.BuiltInCasts;
 import dev.mainstay.sql.kind.CastContext;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.ImplicitConversion;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
@@ -95,6 +94,6 @@ final class KeyConversion {
     }
 
     private int base(PgType type) {
-        return type.kind() == TypeKind.DOMAIN ? base(execution.type(type.base())) : type.oid();
+        return type.baseType(execution::type).oid();
     }
 }

@@ -142,13 +142,7 @@ final class ReadRanges {
     }
 
     private static boolean containsAny(List<KeyRange> ranges, NavigableSet<Key> keys) {
-        for (var range : ranges) {
-            var first = keys.ceiling(range.from());
-            if (first != null && range.contains(first)) {
-                return true;
-            }
-        }
-        return false;
+        return ranges.stream().anyMatch(range -> range.containsAny(keys));
     }
 
     private static List<KeyRange> decode(ByteSource block) {

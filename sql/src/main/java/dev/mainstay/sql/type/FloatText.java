@@ -12,7 +12,7 @@ import java.util.Locale;
 /// Output has the fewest digits that read back as the same number. Java's output differs in two
 /// ways: it prefers two digits to one, and it accepts a decimal that lies exactly between two
 /// floats, which a reader may round the other way.
-final class FloatText {
+public final class FloatText {
 
     /// A float type. Numbers with more than `plainDigits` digits before the point are written with
     /// an exponent.
@@ -122,6 +122,11 @@ final class FloatText {
             return withoutZero(Float.toString(value));
         }
         return write(value, Float.toString(value), extraDigits, Kind.REAL);
+    }
+
+    /// Formats a number for an error message, like C's `%g` except for NaN and the infinities.
+    public static String forMessage(double value) {
+        return write(value + 0.0, "", 0, Kind.REAL);
     }
 
     private static String withoutZero(String number) {

@@ -49,4 +49,8 @@ public final class IdentifierQuoting {
         }
         return !name.isEmpty() && !KEYWORDS.contains(name);
     }
+
+    public static String quote(String schema, String name) {
+        return quote(schema) + "." + quote(name);
+    }
 }

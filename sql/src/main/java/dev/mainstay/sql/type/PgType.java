@@ -3,6 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.kind.TypeKind;
+import java.util.function.IntFunction;
 
 /// A type as `pg_type` describes it. Oids that do not apply are 0.
 ///
@@ -36,5 +37,15 @@ public record PgType(
     /// Returns the same type under another qualified name.
     public PgType renamed(int newNamespace, String newName) {
         return withNamespace(newNamespace).withName(newName);
+    }
+
+    /// Returns the base type of a domain, through nested domains. Any other type is its own base.
+    public PgType baseType(IntFunction<PgType> typeOf) {
+        return kind == TypeKind.DOMAIN ? typeOf.apply(base).baseType(typeOf) : this;
+    }
+
+    /// Returns the typmod that goes with [#baseType]: the innermost domain's, or else `typmod`.
+    public int baseTypmod(int typmod, IntFunction<PgType> typeOf) {
+        return kind == TypeKind.DOMAIN ? typeOf.apply(base).baseTypmod(baseTypmod, typeOf) : typmod;
     }
 }

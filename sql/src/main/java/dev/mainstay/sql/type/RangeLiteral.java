@@ -1,15 +1,10 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a range literal, such as `[1,"a b")`, into its bounds.
-final class RangeLiteral {
-
-    private final String text;
-    private int at;
+final class RangeLiteral extends LiteralReader {
 
     /// Null is an infinite bound.
     private @Nullable String lower;
@@ -20,8 +15,8 @@ final class RangeLiteral {
     private final boolean isEmpty;
 
     RangeLiteral(String text) {
+        super("range", text);
         Interrupts.check();
-        this.text = text;
         isEmpty = Ascii.trim(text).equalsIgnoreCase("empty");
         if (!isEmpty) {
             read();
@@ -53,36 +48,8 @@ final class RangeLiteral {
         }
     }
 
-    private char charAt(int index) {
-        if (index >= text.length()) {
-            throw malformed("Unexpected end of input.");
-        }
-        return text.charAt(index);
-    }
-
     private @Nullable String bound() {
-        char first = charAt(at);
-        if (first == ',' || first == ')' || first == ']') {
-            return null;
-        }
-        var bound = new StringBuilder();
-        boolean isQuoted = false;
-        for (; ; at++) {
-            char c = charAt(at);
-            if (!isQuoted && (c == ',' || c == ')' || c == ']')) {
-                return bound.toString();
-            }
-            if (c == '\\') {
-                bound.append(charAt(++at));
-            } else if (c != '"') {
-                bound.append(c);
-            } else if (isQuoted && text.startsWith("\"", at + 1)) {
-                bound.append(c);
-                at++;
-            } else {
-                isQuoted = !isQuoted;
-            }
-        }
+        return ",)]".indexOf(charAt(at)) >= 0 ? null : part(",)]");
     }
 
     boolean isEmpty() {
@@ -103,11 +70,6 @@ final class RangeLiteral {
 
     boolean isUpperInclusive() {
         return isUpperInclusive;
-    }
-
-    private SqlException malformed(String detail) {
-        return SqlErrors.invalidText("malformed range literal: \"" + text + "\"")
-                .withDetail(detail);
     }
 
     /// Appends a bound, quoted if necessary.

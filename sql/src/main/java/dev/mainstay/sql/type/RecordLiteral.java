@@ -1,17 +1,12 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a row literal, such as `(1,"a b",)`, field by field.
-final class RecordLiteral {
-
-    private final String text;
-    private int at;
+final class RecordLiteral extends LiteralReader {
 
     RecordLiteral(String text) {
-        this.text = text;
+        super("record", text);
         at = Ascii.skipSpace(text, 0);
         if (!text.startsWith("(", at)) {
             throw malformed("Missing left parenthesis.");
@@ -30,35 +25,7 @@ final class RecordLiteral {
         if (at < text.length() && (text.charAt(at) == ',' || text.charAt(at) == ')')) {
             return null;
         }
-        return read();
-    }
-
-    private String read() {
-        var field = new StringBuilder();
-        boolean isQuoted = false;
-        for (; ; at++) {
-            char c = charAt(at);
-            if (!isQuoted && (c == ',' || c == ')')) {
-                return field.toString();
-            }
-            if (c == '\\') {
-                field.append(charAt(++at));
-            } else if (c != '"') {
-                field.append(c);
-            } else if (isQuoted && text.startsWith("\"", at + 1)) {
-                field.append(c);
-                at++;
-            } else {
-                isQuoted = !isQuoted;
-            }
-        }
-    }
-
-    private char charAt(int index) {
-        if (index >= text.length()) {
-            throw malformed("Unexpected end of input.");
-        }
-        return text.charAt(index);
+        return part(",)");
     }
 
     void end() {
@@ -68,11 +35,6 @@ final class RecordLiteral {
         if (Ascii.skipSpace(text, at + 1) != text.length()) {
             throw malformed("Junk after right parenthesis.");
         }
-    }
-
-    private SqlException malformed(String detail) {
-        return SqlErrors.invalidText("malformed record literal: \"" + text + "\"")
-                .withDetail(detail);
     }
 
     /// Appends a field, quoted if necessary.

@@ -190,16 +190,8 @@ final class KvProgram {
     private static boolean hasDuplicates(Path path) {
         var puts = new TreeSet<Key>();
         var deletes = new ArrayList<KeyRange>();
-        if (collect(path, puts, deletes)) {
-            return true;
-        }
-        for (var range : deletes) {
-            var first = puts.ceiling(range.from());
-            if (first != null && range.contains(first)) {
-                return true;
-            }
-        }
-        return false;
+        return collect(path, puts, deletes)
+                || deletes.stream().anyMatch(range -> range.containsAny(puts));
     }
 
     private static boolean collect(Path path, Set<Key> puts, List<KeyRange> deletes) {

@@ -2,6 +2,7 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteReader.Span;
 import java.util.Arrays;
+import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /// The keys `from <= key < to`; `to` null: all from `from` on. May be empty.
@@ -43,5 +44,10 @@ public record KeyRange(Key from, @Nullable Key to) {
                 && !other.isEmpty()
                 && (to == null || other.from.compareTo(to) < 0)
                 && (other.to == null || from.compareTo(other.to) < 0);
+    }
+
+    public boolean containsAny(NavigableSet<Key> keys) {
+        var first = keys.ceiling(from);
+        return first != null && contains(first);
     }
 }

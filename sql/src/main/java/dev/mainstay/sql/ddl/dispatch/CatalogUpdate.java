@@ -12,6 +12,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueIdentity;
 import java.util.List;
@@ -105,10 +106,7 @@ public final class CatalogUpdate {
     private <T> T value(String name, Class<T> type, T current) {
         var value = nullable(name, current);
         if (value == null) {
-            throw new SqlException(
-                    SqlState.NOT_NULL_VIOLATION,
-                    "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
-                            .formatted(name, table.name()));
+            throw ValueErrors.nullInColumn(name, table.name());
         }
         return type.cast(value);
     }

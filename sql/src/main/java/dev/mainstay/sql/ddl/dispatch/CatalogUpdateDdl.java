@@ -13,7 +13,7 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.database.DatabaseOptions;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -78,10 +78,7 @@ final class CatalogUpdateDdl {
 
     private void set(Relation catalog, int oid, String column, @Nullable Object value) {
         if (value == null) {
-            throw new SqlException(
-                    SqlState.NOT_NULL_VIOLATION,
-                    "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
-                            .formatted(column, catalog.name()));
+            throw ValueErrors.nullInColumn(column, catalog.name());
         }
         var option = DATABASE_OPTIONS.get(column);
         if (option == null) {

@@ -250,7 +250,7 @@ final class RenameDdl {
 
     private void renameConstraint(Relation relation, String old, String name) {
         var draft = new RelationDraft(relation);
-draft.checkNewConstraintName(name);
+        draft.checkNewConstraintName(name);
         draft.constraints.replaceAll(
                 known -> known.name().equals(old) ? known.withName(name) : known);
         ddl.put(draft.build());

@@ -9,13 +9,10 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.IndexMethod;
-import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Looks up operator classes, which define what an index does with a type.
 public final class OperatorClasses {
@@ -53,15 +50,10 @@ public final class OperatorClasses {
                 : checked(old.oid(), type, catalog);
     }
 
-    private static @Nullable PgType base(int oid, CatalogView catalog) {
-        var type = catalog.type(oid);
-        return type != null && type.kind() == TypeKind.DOMAIN ? base(type.base(), catalog) : type;
-    }
-
     /// Returns the class if it accepts the type, or throws 42804.
     public static int checked(int operatorClass, int oid, CatalogView catalog) {
         var known = OperatorClass.of(operatorClass);
-        var type = Objects.requireNonNull(base(oid, catalog));
+        var type = Objects.requireNonNull(catalog.baseType(oid));
         if (known.accepts(type)) {
             return operatorClass;
         }

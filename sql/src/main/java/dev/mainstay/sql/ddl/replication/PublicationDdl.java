@@ -157,9 +157,7 @@ public final class PublicationDdl {
     /// Returns a publication that the current role owns.
     public Publication owned(String name) {
         var publication = Publication.require(ddl.view(), name);
-        if (!ddl.permissions().hasPrivilegesOf(publication.owner())) {
-            throw SqlErrors.denied("must be owner of publication " + name);
-        }
+        ddl.permissions().checkOwner(publication.owner(), "publication " + name);
         return publication;
     }
 

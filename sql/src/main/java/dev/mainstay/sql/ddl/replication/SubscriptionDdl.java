@@ -76,9 +76,7 @@ public final class SubscriptionDdl {
         if (subscription == null) {
             throw SqlErrors.undefinedObject("subscription \"" + name + "\" does not exist");
         }
-        if (!ddl.permissions().hasPrivilegesOf(subscription.owner())) {
-            throw SqlErrors.denied("must be owner of subscription " + name);
-        }
+        ddl.permissions().checkOwner(subscription.owner(), "subscription " + name);
         return subscription;
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.replication;
 
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -57,10 +58,7 @@ final class SubscriptionOptions {
     }
 
     private static String text(DefElem option) {
-        var text = option.text();
-        if (text == null) {
-            throw StatementErrors.needsParameter(option.defname());
-        }
+        var text = DefinitionOptions.value(option).text();
         if (option.defname().equals("synchronous_commit")) {
             return level(text);
         }

@@ -19,13 +19,13 @@ import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.SettingRules;
@@ -70,7 +70,7 @@ public final class RoleDdl {
                         -1,
                         null,
                         null);
-        var made = changed(role, options(statement.options()));
+        var made = changed(role, DefinitionOptions.byName(statement.options()));
         ddl.put(made);
         if (ddl.allows(Feature.ROLE_KEYS)) {
             ddl.put(RoleKey.ofOid(made.oid()));
@@ -100,16 +100,6 @@ public final class RoleDdl {
             case "adminmembers" -> join(role.oid(), other, true);
             default -> join(role.oid(), other, false);
         }
-    }
-
-    private static Map<String, DefElem> options(List<DefElem> list) {
-        var options = new LinkedHashMap<String, DefElem>();
-        for (var option : list) {
-            if (options.put(option.defname(), option) != null) {
-                throw StatementErrors.conflictingOptions().at(option.location() + 1);
-            }
-        }
-        return options;
     }
 
     private static boolean flag(Map<String, DefElem> options, String name, boolean known) {
@@ -187,7 +177,7 @@ public final class RoleDdl {
                 return;
             }
         }
-        ddl.put(changed(role, options(statement.options())));
+        ddl.put(changed(role, DefinitionOptions.byName(statement.options())));
     }
 
     public void drop(DropRoleStmt statement) {

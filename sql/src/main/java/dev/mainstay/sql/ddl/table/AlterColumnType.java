@@ -21,7 +21,6 @@ import dev.mainstay.sql.ddl.index.IndexCollations;
 import dev.mainstay.sql.ddl.index.OperatorClasses;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
-import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -32,6 +31,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +185,7 @@ final class AlterColumnType {
                                     .formatted(column.name(), typeName(changed.type())))
                     .withHint(
                             "You might need to specify \"USING %s::%s\"."
-                                    .formatted(SqlQuoting.quote(column.name()), name));
+                                    .formatted(IdentifierQuoting.quote(column.name()), name));
         }
     }
 

@@ -69,10 +69,11 @@ final class CheckConstraintDdl {
         }
         for (var other : table.constraints) {
             if (other.kind() == ConstraintKind.CHECK && other.name().equals(given)) {
-throw SqlErrors.duplicateObject("check constraint \"" + given + "\" already exists");
-}
-}
-table.checkNewConstraintName(given);
-return given;
+                throw SqlErrors.duplicateObject(
+                        "check constraint \"" + given + "\" already exists");
+            }
+        }
+        table.checkNewConstraintName(given);
+        return given;
     }
 }

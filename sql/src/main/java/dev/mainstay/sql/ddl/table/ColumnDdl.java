@@ -16,13 +16,13 @@ import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.SystemColumnNames;
-import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.TypeStorage;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -236,7 +236,7 @@ public final class ColumnDdl {
 
     private String fullName(Relation sequence) {
         var schema = ddl.view().namespace(sequence.namespace());
-        return SqlQuoting.quote(schema == null ? "" : schema.name(), sequence.name());
+        return IdentifierQuoting.quote(schema == null ? "" : schema.name(), sequence.name());
     }
 
     private void identity(RelationDraft table, ColumnBuilder column, Constraint constraint) {

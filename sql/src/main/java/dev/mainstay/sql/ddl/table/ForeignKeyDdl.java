@@ -14,7 +14,6 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -24,7 +23,6 @@ import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -340,11 +338,7 @@ final class ForeignKeyDdl {
     }
 
     private int base(int oid) {
-        var type = ddl.view().type(oid);
-        while (type != null && type.kind() == TypeKind.DOMAIN) {
-            type = ddl.view().type(type.base());
-        }
-        int base = type == null ? oid : type.oid();
+        int base = ddl.view().baseOid(oid);
         return base == Oids.VARCHAR ? Oids.TEXT : base;
     }
 

@@ -5,11 +5,10 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.type.Oids;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +17,13 @@ import org.jspecify.annotations.Nullable;
 final class SequenceOptions {
 
     private final DdlStatement ddl;
-    private final Map<String, DefElem> options = new HashMap<>();
+    private final Map<String, DefElem> options;
     private final boolean isIdentity;
 
     SequenceOptions(DdlStatement ddl, List<DefElem> list, boolean isIdentity) {
         this.ddl = ddl;
         this.isIdentity = isIdentity;
-        for (var option : list) {
-            if (options.put(option.defname(), option) != null) {
-                throw StatementErrors.conflictingOptions().at(option.location() + 1);
-            }
-        }
+        options = DefinitionOptions.byName(list);
     }
 
     @Nullable DefElem option(String name) {

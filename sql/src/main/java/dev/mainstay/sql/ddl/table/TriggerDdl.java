@@ -65,9 +65,9 @@ public final class TriggerDdl {
         var function = function(statement.funcname());
         var draft = new RelationDraft(table);
         int oid = allocateOrReplace(draft, statement);
-if (statement.isConstraint()) {
-draft.checkNewConstraintName(statement.trigname());
-}
+        if (statement.isConstraint()) {
+            draft.checkNewConstraintName(statement.trigname());
+        }
         draft.triggers.add(
                 new Trigger(
                         oid,
@@ -296,7 +296,8 @@ draft.checkNewConstraintName(statement.trigname());
                                             ddl.current(table.inheritance().parents().getFirst())
                                                     .name()));
         }
-        if (!name.equals(old) && table.triggers().stream().anyMatch(other -> other.name().equals(name))) {
+        if (!name.equals(old)
+                && table.triggers().stream().anyMatch(other -> other.name().equals(name))) {
             throw ObjectErrors.triggerExists(name, table.name());
         }
         var draft = new RelationDraft(table);

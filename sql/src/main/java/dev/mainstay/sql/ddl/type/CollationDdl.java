@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.LibcLocales;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -175,11 +176,7 @@ public final class CollationDdl {
     }
 
     private static String text(DefElem option) {
-        var text = option.text();
-        if (text == null) {
-            throw StatementErrors.needsParameter(option.defname());
-        }
-        return text;
+        return DefinitionOptions.value(option).text();
     }
 
     private static boolean isTrue(@Nullable DefElem option) {
@@ -198,9 +195,7 @@ public final class CollationDdl {
     /// Returns a collation that the current role owns. Throws 42704 or 42501.
     Collation owned(List<String> name) {
         var collation = get(name);
-        if (!ddl.permissions().hasPrivilegesOf(collation.owner())) {
-            throw SqlErrors.denied("must be owner of collation " + String.join(".", name));
-        }
+        ddl.permissions().checkOwner(collation.owner(), "collation " + String.join(".", name));
         return collation;
     }
 

@@ -14,11 +14,11 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.TextSearchObject.Kind;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.function.search.OptionList;
 import dev.mainstay.sql.function.search.SearchDictionary;
 import dev.mainstay.sql.kind.TokenType;
@@ -141,7 +141,10 @@ public final class TextSearchDdl {
                         change.arg() instanceof DefElem.Scalar(var value)
                                 && !(value instanceof Constant.StringValue);
                 options.add(
-                        new OptionList.Option(change.defname(), value(change).text(), isNumber));
+                        new OptionList.Option(
+                                change.defname(),
+                                DefinitionOptions.value(change).text(),
+                                isNumber));
             }
         }
         var changed = dictionary.with(OptionList.format(options), Map.of());
@@ -260,10 +263,8 @@ public final class TextSearchDdl {
     }
 
     private void checkOwner(TextSearchObject object) {
-        if (!ddl.permissions().hasPrivilegesOf(object.owner())) {
-            throw SqlErrors.denied(
-                    "must be owner of " + object.kind().description() + " " + object.name());
-        }
+        ddl.permissions()
+                .checkOwner(object.owner(), object.kind().description() + " " + object.name());
     }
 
     private static void checkStored(TextSearchObject object) {
@@ -292,17 +293,9 @@ public final class TextSearchDdl {
     }
 
     private static List<String> names(DefElem option) {
-        return value(option) instanceof TypeName name
+        return DefinitionOptions.value(option) instanceof TypeName name
                 ? name.names()
-                : List.of(value(option).text());
-    }
-
-    private static DefElem.Value value(DefElem option) {
-        var value = option.arg();
-        if (value == null) {
-            throw StatementErrors.needsParameter(option.defname());
-        }
-        return value;
+                : List.of(DefinitionOptions.value(option).text());
     }
 
     private static SqlException duplicate(String index) {

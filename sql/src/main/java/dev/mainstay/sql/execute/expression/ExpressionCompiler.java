@@ -6,7 +6,6 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -150,11 +149,7 @@ final class ExpressionCompiler {
 
     /// Returns a domain's base type, or any other type itself.
     PgType baseType(int oid) {
-        var type = type(oid);
-        while (type.kind() == TypeKind.DOMAIN) {
-            type = type(type.base());
-        }
-        return type;
+        return type(oid).baseType(this::type);
     }
 
     private static Evaluator slot(Expr.Slot slot) {

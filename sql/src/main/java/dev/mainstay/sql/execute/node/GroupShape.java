@@ -41,7 +41,7 @@ final class GroupShape {
         this.plan = plan;
         width = plan.width();
         keys = Evaluators.compile(plan.keys(), execution);
-computesKeys = !plan.keys().stream().allMatch(Expr.Slot.class::isInstance);
+        computesKeys = !plan.keys().stream().allMatch(Expr.Slot.class::isInstance);
         steps = new AggregateStep[plan.aggregates().size()];
         for (int i = 0; i < steps.length; i++) {
             steps[i] = new AggregateStep(plan.aggregates().get(i), execution);

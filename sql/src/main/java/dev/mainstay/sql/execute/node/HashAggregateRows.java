@@ -71,11 +71,11 @@ final class HashAggregateRows implements Rows {
         for (var row = rows.next(); row != null; row = rows.next()) {
             execution.checkCancelled();
             if (hasKeys) {
-keys = (Object[]) Objects.requireNonNull(row[0]);
-row = (Object[]) Objects.requireNonNull(row[1]);
-} else {
-shape.fillKeys(keys, row);
-}
+                keys = (Object[]) Objects.requireNonNull(row[0]);
+                row = (Object[]) Objects.requireNonNull(row[1]);
+            } else {
+                shape.fillKeys(keys, row);
+            }
             for (var one : filled) {
                 one.groups().add(keys, row);
             }

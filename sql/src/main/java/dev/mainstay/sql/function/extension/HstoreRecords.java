@@ -62,7 +62,7 @@ final class HstoreRecords {
                 var text = pairs.get(column.name());
                 fields[i] =
                         text == null
-                                ? checked(call, column.type(), null)
+                                ? call.checked(column.type(), null)
                                 : column.type().codec().parse(text, column.typmod(), formats);
             }
         }
@@ -70,25 +70,13 @@ final class HstoreRecords {
                 NamedTypes.of(
                         columns.stream().map(RowColumn::name).toList(),
                         columns.stream().map(RowColumn::type).toList());
-        return checked(
-                call,
+        return call.checked(
                 call.argumentType(0),
                 new PgRecord(row == null ? type.oid() : row.typeOid(), types, fields));
     }
 
-    private static @Nullable Object checked(CallSite call, PgType type, @Nullable Object value) {
-        if (type.kind() == TypeKind.DOMAIN) {
-            call.env().formats().names().checkDomain(type.oid(), value);
-        }
-        return value;
-    }
-
     private static PgType baseType(CallSite call) {
-        var type = call.argumentType(0);
-        while (type.kind() == TypeKind.DOMAIN) {
-            type = Objects.requireNonNull(call.env().catalog().type(type.base()));
-        }
-        return type;
+        return call.baseType(call.argumentType(0));
     }
 
     /// Returns the fields of the first argument. A dropped column has the type void.

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.function.format;
 
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.ValueErrors;
@@ -132,14 +131,7 @@ final class ScannedDate {
     }
 
     int date(String input) {
-        var parts = parts(input);
-        if (Julian.isValid(parts.year, parts.month)) {
-            int date = parts.julianDay() - Julian.EPOCH;
-            if (Timestamps.isValidDate(date)) {
-                return date;
-            }
-        }
-        throw SqlErrors.datetimeOverflow("date out of range: \"" + input + "\"");
+        return parts(input).toDate(input);
     }
 
     long timestamp(String input, Zone zone) {

@@ -68,7 +68,7 @@ final class FromJson {
                 var place = "See the value of key \"" + column.name() + "\".";
                 fields[i] = value(source, column.type(), column.typmod(), place, fields[i]);
             } else {
-                checked(column.type(), fields[i]);
+                call.checked(column.type(), fields[i]);
             }
         }
         return new PgRecord(type, types, fields);
@@ -87,15 +87,7 @@ final class FromJson {
             return plain(source, declared, typmod, place, present);
         }
         var base = Objects.requireNonNull(call.env().catalog().type(declared.base()));
-        return checked(declared, value(source, base, declared.baseTypmod(), place, present));
-    }
-
-    /// Returns the value, after checking it against the constraints if its type is a domain.
-    <T extends @Nullable Object> T checked(PgType type, T value) {
-        if (type.kind() == TypeKind.DOMAIN) {
-            call.env().formats().names().checkDomain(type.oid(), value);
-        }
-        return value;
+        return call.checked(declared, value(source, base, declared.baseTypmod(), place, present));
     }
 
     private @Nullable Object plain(

@@ -43,7 +43,7 @@ final class JsonRecords {
             }
             return call.columns();
         }
-        var type = ToJsonText.baseOf(call.resultType(), call);
+        var type = call.baseType(call.resultType());
         if (type.kind() == TypeKind.COMPOSITE) {
             return maker.columns(type);
         }
@@ -115,7 +115,7 @@ final class JsonRecords {
             throw notAnObject("populate_composite", source);
         }
         var row = maker.row(source, call.resultType().oid(), columns, (PgRecord) base);
-        return maker.checked(call.resultType(), row);
+        return call.checked(call.resultType(), row);
     }
 
     private static Iterator<@Nullable Object> rows(
@@ -141,7 +141,7 @@ final class JsonRecords {
                                 "argument of " + function + " must be an array of objects");
                     }
                     var row = maker.row(element, call.resultType().oid(), columns, (PgRecord) base);
-                    return maker.checked(call.resultType(), row);
+                    return call.checked(call.resultType(), row);
                 })
                 .iterator();
     }

@@ -2,7 +2,6 @@ package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.CallSite;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
@@ -21,8 +20,7 @@ final class ToJson {
     private ToJson() {}
 
     static Json of(@Nullable Object value, PgType declared, CallSite call) {
-        var type =
-                declared.kind() == TypeKind.DOMAIN ? ToJsonText.baseOf(declared, call) : declared;
+        var type = call.baseType(declared);
         if (value == null) {
             return Json.Null.VALUE;
         }

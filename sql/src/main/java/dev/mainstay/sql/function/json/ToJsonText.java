@@ -2,7 +2,6 @@ package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.CallSite;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Nesting;
@@ -34,7 +33,7 @@ final class ToJsonText {
     /// @param hasLines true to put each element of the outermost container on its own line
     void append(@Nullable Object value, PgType declared, boolean hasLines) {
         ValueLimit.check(out.length() + (value instanceof String text ? (long) text.length() : 0));
-        var type = declared.kind() == TypeKind.DOMAIN ? baseOf(declared, call) : declared;
+        var type = call.baseType(declared);
         if (value == null) {
             out.append("null");
         } else if (value instanceof PgArray array) {
@@ -66,19 +65,6 @@ final class ToJsonText {
             }
         }
         return text;
-    }
-
-    /// Returns the base type of a domain.
-    static PgType baseOf(PgType domain, CallSite call) {
-        var type = domain;
-        while (type.kind() == TypeKind.DOMAIN) {
-            var base = call.env().catalog().type(type.base());
-            if (base == null) {
-                return type;
-            }
-            type = base;
-        }
-        return type;
     }
 
     private void scalar(Object value, PgType type) {
@@ -152,7 +138,7 @@ final class ToJsonText {
 
     /// Returns the text of a scalar value for use as an object key.
     static String key(Object value, PgType declared, CallSite call) {
-        var type = declared.kind() == TypeKind.DOMAIN ? baseOf(declared, call) : declared;
+        var type = call.baseType(declared);
         boolean isScalar =
                 !(value instanceof PgArray)
                         && !(value instanceof PgRecord)

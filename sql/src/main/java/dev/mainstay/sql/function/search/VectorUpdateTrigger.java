@@ -4,7 +4,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.Arrays;
@@ -102,16 +101,11 @@ public final class VectorUpdateTrigger {
         if (column == null) {
             throw SqlErrors.undefinedColumn(role + " \"" + name + "\" does not exist");
         }
-        int base = baseType(column.type());
+        int base = env.catalog().baseOid(column.type());
         if (Arrays.stream(types).noneMatch(type -> type == base)) {
             throw SqlErrors.typeMismatch("column \"" + name + "\" is not of " + typeName + " type");
         }
         return column.number();
-    }
-
-    private int baseType(int oid) {
-        var type = env.catalog().type(oid);
-        return type != null && type.kind() == TypeKind.DOMAIN ? baseType(type.base()) : oid;
     }
 
     private static void require(boolean holds, String rule) {

@@ -8,6 +8,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.type.FloatText;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
@@ -62,7 +63,7 @@ final class TimeConstructors {
                                 * Timestamps.SECOND);
         if (Math.abs(micros) >= Long.MAX_VALUE || !Timestamps.isValid((long) micros)) {
             throw SqlErrors.datetimeOverflow(
-                    "timestamp out of range: \"" + FloatFormat.format(seconds) + "\"");
+                    "timestamp out of range: \"" + FloatText.forMessage(seconds) + "\"");
         }
         return (long) micros;
     }
@@ -105,7 +106,7 @@ final class TimeConstructors {
                         && micros <= Timestamps.MINUTE;
         long time = hour * Timestamps.HOUR + minute * Timestamps.MINUTE + (long) micros;
         if (!isTime || time > Timestamps.DAY) {
-            var seconds = FloatFormat.format(second);
+            var seconds = FloatText.forMessage(second);
             throw SqlErrors.datetimeOverflow(
                     "time field value out of range: "
                             + hour

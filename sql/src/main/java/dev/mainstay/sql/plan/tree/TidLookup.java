@@ -3,8 +3,6 @@ package dev.mainstay.sql.plan.tree;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
-import java.util.List;
-import java.util.Map;
 
 /// Describes the lookup of rows by `ctid` as a unique index that holds the rows, so that the
 /// planner costs, parameterizes and joins it like any other [Plan.IndexScan].
@@ -15,26 +13,10 @@ public final class TidLookup {
 
     /// The index of such a scan. The scan has one key, an `=` or `= ANY`, which its filter repeats.
     public static final Index INDEX =
-            new Index(
-                    0,
+            Index.transientBtree(
                     "ctid",
-                    0,
-                    List.of(
-                            new Index.Part(
-                                    CTID, null, Oids.TID, false, false, 0, 0, 0, Collator.C)),
-                    List.of(),
-                    true,
-                    true,
-                    true,
-                    null,
-                    true,
-                    true,
-                    "btree",
-                    Map.of(),
-                    false,
-                    List.of(),
-                    List.of(),
-                    false);
+                    new Index.Part(CTID, null, Oids.TID, false, false, 0, 0, 0, Collator.C),
+                    true);
 
     private TidLookup() {}
 

@@ -20,7 +20,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.CommandTag;
 import dev.mainstay.sql.session.CompiledStatement;
@@ -185,12 +184,7 @@ final class CopyCommand {
     /// Describes how to parse a column. A domain is parsed as its base type.
     private CopyColumn described(String name, int oid, int typmod) {
         var type = type(oid);
-        int modifier = typmod;
-        while (type.kind() == TypeKind.DOMAIN) {
-            modifier = type.baseTypmod();
-            type = type(type.base());
-        }
-        return new CopyColumn(name, type, modifier);
+        return new CopyColumn(name, type.baseType(this::type), type.baseTypmod(typmod, this::type));
     }
 
     private PgType type(int oid) {

@@ -10,7 +10,6 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.type.IdentifierQuoting;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,25 +36,7 @@ record IndexDefinition(
 
     /// Writes a part of a partition key, which reads like the key of a btree index.
     static String part(CatalogView catalog, StoredSqlDisplay texts, Relation table, Part part) {
-        var index =
-                new Index(
-                        0,
-                        "",
-                        0,
-                        List.of(part),
-                        List.of(),
-                        false,
-                        false,
-                        true,
-                        null,
-                        true,
-                        true,
-                        "btree",
-                        Map.of(),
-                        false,
-                        List.of(),
-                        List.of(),
-                        false);
+        var index = Index.transientBtree("", part, false);
         var definition = new IndexDefinition(catalog, texts, table, index, false);
         return definition.key(part) + definition.attributes(0);
     }

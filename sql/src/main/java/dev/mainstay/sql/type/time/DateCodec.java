@@ -1,6 +1,5 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
@@ -21,30 +20,23 @@ final class DateCodec implements Codec {
             case INFINITY -> Timestamps.DATE_INFINITY;
             case MINUS_INFINITY -> Timestamps.DATE_MINUS_INFINITY;
             case EPOCH -> Julian.UNIX_EPOCH - Julian.EPOCH;
-            default -> date(reader.parts(), text);
+            default -> reader.parts().toDate(text);
         };
-    }
-
-    private static int date(DateTimeParts parts, String text) {
-        if (Julian.isValid(parts.year, parts.month)) {
-            int date = parts.julianDay() - Julian.EPOCH;
-            if (Timestamps.isValidDate(date)) {
-                return date;
-            }
-        }
-        throw SqlErrors.datetimeOverflow("date out of range: \"" + text + "\"");
     }
 
     @Override
     public String format(Object value, Formats formats) {
-        int date = (Integer) value;
+        return text((Integer) value, formats.dateStyle(), formats.dateOrder());
+    }
+
+    static String text(int date, Formats.DateStyle style, Formats.DateOrder order) {
         if (!Timestamps.isFiniteDate(date)) {
             return date == Timestamps.DATE_INFINITY ? "infinity" : "-infinity";
         }
         var parts = new DateTimeParts();
         parts.date(date + Julian.EPOCH);
         var out = new StringBuilder(12);
-        DateTimeWriter.date(out, parts, formats.dateStyle(), formats.dateOrder());
+        DateTimeWriter.date(out, parts, style, order);
         return out.toString();
     }
 

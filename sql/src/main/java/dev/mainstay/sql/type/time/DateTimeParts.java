@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type.time;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.calendar.Julian;
 
 /// The broken-down fields of a date and time, like C's `struct tm`. Year 0 is 1 BC.
@@ -75,5 +76,16 @@ public final class DateTimeParts {
                 || micros < 0
                 || micros > 1_000_000
                 || timeOfDay() > Timestamps.DAY;
+    }
+
+    /// @param text the input, for the error message
+    public int toDate(String text) {
+        if (Julian.isValid(year, month)) {
+            int date = julianDay() - Julian.EPOCH;
+            if (Timestamps.isValidDate(date)) {
+                return date;
+            }
+        }
+        throw SqlErrors.datetimeOverflow("date out of range: \"" + text + "\"");
     }
 }

@@ -4,7 +4,6 @@ import dev.mainstay.sql.type.Formats.DateOrder;
 import dev.mainstay.sql.type.Formats.DateStyle;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Zone;
-import dev.mainstay.sql.type.calendar.Julian;
 
 /// Formats dates and timestamps for JSON: ISO 8601 with a T, regardless of `DateStyle`.
 public final class IsoText {
@@ -12,14 +11,7 @@ public final class IsoText {
     private IsoText() {}
 
     public static String date(int date) {
-        if (!Timestamps.isFiniteDate(date)) {
-            return date == Timestamps.DATE_INFINITY ? "infinity" : "-infinity";
-        }
-        var parts = new DateTimeParts();
-        parts.date(date + Julian.EPOCH);
-        var out = new StringBuilder(12);
-        DateTimeWriter.date(out, parts, DateStyle.ISO, DateOrder.YMD);
-        return out.toString();
+        return DateCodec.text(date, DateStyle.ISO, DateOrder.YMD);
     }
 
     public static String time(long time) {

@@ -1,0 +1,52 @@
+package dev.mainstay.sql.type;
+
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+
+/// Reads the parts of a row or range literal, which are quoted in the same way.
+abstract class LiteralReader {
+
+    final String text;
+    int at;
+    private final String kind;
+
+    /// @param kind what error messages call the literal
+    LiteralReader(String kind, String text) {
+        this.kind = kind;
+        this.text = text;
+    }
+
+    /// Reads a part up to the first unquoted character that is among `ends`.
+    final String part(String ends) {
+        var part = new StringBuilder();
+        boolean isQuoted = false;
+        for (; ; at++) {
+            char c = charAt(at);
+            if (!isQuoted && ends.indexOf(c) >= 0) {
+                return part.toString();
+            }
+            if (c == '\\') {
+                part.append(charAt(++at));
+            } else if (c != '"') {
+                part.append(c);
+            } else if (isQuoted && text.startsWith("\"", at + 1)) {
+                part.append(c);
+                at++;
+            } else {
+                isQuoted = !isQuoted;
+            }
+        }
+    }
+
+    final char charAt(int index) {
+        if (index >= text.length()) {
+            throw malformed("Unexpected end of input.");
+        }
+        return text.charAt(index);
+    }
+
+    final SqlException malformed(String detail) {
+        return SqlErrors.invalidText("malformed " + kind + " literal: \"" + text + "\"")
+                .withDetail(detail);
+    }
+}
