@@ -3,7 +3,6 @@ package dev.mainstay.sql.function;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
-import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
@@ -21,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// argument types, result type, answer, arguments.
 ///
 /// The name `::type` is text input and output of a type, `>>type` its binary form. An answer is
-/// `=text`, `\N` for NULL or `!state message / detail // hint`; that of a set is the array of its
-/// rows' texts.
+/// `=text`, `\N` for NULL or `!state message / detail // hint /// context`; that of a set is the
+/// array of its rows' texts. An argument's type may have a precision, as `time(2)`. A line `set
+/// NAME=VALUE` changes `datestyle`, `intervalstyle` or `timezone` for the lines after it.
 final class FunctionTable {
 
+    private static final int ALL_INTERVAL_FIELDS = 0x7FFF << 16;
     private static final Map<String, PgType> BY_NAME = new HashMap<>();
 
     static {
@@ -34,16 +35,17 @@ final class FunctionTable {
         }
     }
 
-    private final Env env;
-
-    FunctionTable(Env env) {
-        this.env = env;
-    }
+    private final TestEnv env = new TestEnv();
 
     /// Returns the lines whose call gives a different answer here, each with our answer.
     List<String> differences(List<String> lines) {
         var found = new ArrayList<String>();
         for (var line : lines) {
+            if (line.startsWith("set ")) {
+                int equals = line.indexOf('=');
+                var _ = env.set(line.substring(4, equals), line.substring(equals + 1), false);
+                continue;
+            }
             var fields = line.split("\t", -1);
             if (fields.length < 4) {
                 throw new IllegalArgumentException(line);
@@ -58,11 +60,9 @@ final class FunctionTable {
 
     private String answer(String[] fields) {
         try {
-            var types =
-                    fields[1].isEmpty()
-                            ? List.<PgType>of()
-                            : Arrays.stream(fields[1].split(",", -1)).map(BY_NAME::get).toList();
-            var arguments = arguments(types, fields);
+            var names = fields[1].isEmpty() ? new String[0] : fields[1].split(",", -1);
+            var types = Arrays.stream(names).map(FunctionTable::type).toList();
+            var arguments = arguments(names, fields);
             if (fields[0].startsWith("::")) {
                 return text(types.getFirst(), arguments[0]);
             }
@@ -78,41 +78,51 @@ final class FunctionTable {
         } catch (SqlException e) {
             var detail = e.fields().detail();
             var hint = e.fields().hint();
+            var where = e.fields().where();
             return "!"
                     + e.state().code()
                     + " "
                     + e.getMessage()
                     + (detail == null ? "" : " / " + detail)
-                    + (hint == null ? "" : " // " + hint);
+                    + (hint == null ? "" : " // " + hint)
+                    + (where == null ? "" : " /// " + where);
         } catch (RuntimeException | StackOverflowError e) {
             return "? " + e + " " + Arrays.toString(Arrays.copyOf(e.getStackTrace(), 3));
         }
     }
 
-    private static @Nullable Object[] arguments(List<PgType> types, String[] fields) {
-        @Nullable Object[] arguments = new @Nullable Object[types.size()];
+    private @Nullable Object[] arguments(String[] types, String[] fields) {
+        @Nullable Object[] arguments = new @Nullable Object[types.length];
         for (int i = 0; i < arguments.length; i++) {
             var field = fields[4 + i];
             arguments[i] =
                     field.equals("\\N")
                             ? null
-                            : types.get(i).codec().parse(unescape(field), -1, Formats.DEFAULT);
+                            : type(types[i])
+                                    .codec()
+                                    .parse(unescape(field), typmod(types[i]), env.formats());
         }
         return arguments;
     }
 
+    private static int typmod(String type) {
+        int open = type.indexOf('(');
+        int precision = open < 0 ? -1 : Integer.parseInt(type, open + 1, type.length() - 1, 10);
+        return type.startsWith("interval(") ? precision | ALL_INTERVAL_FIELDS : precision;
+    }
+
     /// The bytes, if they are read back as the same value.
-    private static String binary(PgType type, Object value) {
+    private String binary(PgType type, Object value) {
         var bytes = type.codec().encode(value);
         var again = type.codec().decode(bytes, -1);
         var text = text(type, value);
         return text(type, again).equals(text)
-                ? "=" + Types.get(Oids.BYTEA).codec().format(Bytes.wrap(bytes), Formats.DEFAULT)
+                ? "=" + Types.get(Oids.BYTEA).codec().format(Bytes.wrap(bytes), env.formats())
                 : "read back " + text(type, again);
     }
 
-    private static String text(PgType type, @Nullable Object value) {
-        return value == null ? "\\N" : "=" + type.codec().format(value, Formats.DEFAULT);
+    private String text(PgType type, @Nullable Object value) {
+        return value == null ? "\\N" : "=" + type.codec().format(value, env.formats());
     }
 
     private static Procedure procedure(String name, List<PgType> types) {
@@ -130,7 +140,7 @@ final class FunctionTable {
     }
 
     static PgType type(String name) {
-        return Objects.requireNonNull(BY_NAME.get(name), name);
+        return Objects.requireNonNull(BY_NAME.get(name.replaceFirst("\\(.*", "")), name);
     }
 
     static boolean isFit(int wanted, PgType type) {
@@ -145,7 +155,7 @@ final class FunctionTable {
         };
     }
 
-    private static String call(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
+    private String call(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
         var function = procedure.implementation();
         if (function == null) {
             return "missing";
@@ -164,15 +174,14 @@ final class FunctionTable {
         return text(procedure.returnsSet() ? Types.get(Oids.TEXT_ARRAY) : call.resultType(), value);
     }
 
-    private static @Nullable Object rows(
-            Fn.Rows rows, CallSite call, @Nullable Object[] arguments) {
+    private @Nullable Object rows(Fn.Rows rows, CallSite call, @Nullable Object[] arguments) {
         var texts = new ArrayList<@Nullable Object>();
         rows.call(call, arguments)
                 .forEachRemaining(row ->
                         texts.add(
                                 row == null
                                         ? null
-                                        : call.resultType().codec().format(row, Formats.DEFAULT)));
+                                        : call.resultType().codec().format(row, env.formats())));
         return texts.isEmpty() ? null : PgArray.of(Types.get(Oids.TEXT), texts.toArray());
     }
 

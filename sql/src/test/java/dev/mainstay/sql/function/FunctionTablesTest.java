@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FunctionTablesTest {
 
     /// Returns the files in a folder of this package's resources.
-    static List<Path> tables(String folder) throws IOException {
+    private static List<Path> tables(String folder) throws IOException {
         var resources = Path.of("src/test/resources/dev/mainstay/sql/function");
         try (var files = Files.list(resources.resolve(folder))) {
             return files.sorted().toList();
@@ -32,7 +32,7 @@ class FunctionTablesTest {
     @MethodSource("calls")
     void functions_answerAsPostgresDoes(Path table) throws IOException {
         var lines = Files.readAllLines(table);
-        assertThat(new FunctionTable(new TestEnv()).differences(lines)).isEmpty();
+        assertThat(new FunctionTable().differences(lines)).isEmpty();
     }
 
     @ParameterizedTest

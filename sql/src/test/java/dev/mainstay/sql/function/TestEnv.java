@@ -3,17 +3,24 @@ package dev.mainstay.sql.function;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Formats.DateOrder;
+import dev.mainstay.sql.type.Formats.DateStyle;
+import dev.mainstay.sql.type.Formats.IntervalStyle;
+import dev.mainstay.sql.type.calendar.Zones;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// A session with PostgreSQL's defaults and no catalog.
 final class TestEnv implements SessionlessEnv {
 
+    private Formats formats = Formats.DEFAULT;
     private SplittableRandom random = new SplittableRandom(1);
 
     @Override
     public Formats formats() {
-        return Formats.DEFAULT;
+        return formats;
     }
 
     @Override
@@ -43,7 +50,24 @@ final class TestEnv implements SessionlessEnv {
 
     @Override
     public String set(String name, @Nullable String value, boolean isLocal) {
-        return String.valueOf(value);
+        var text = String.valueOf(value);
+        var words = text.toUpperCase(Locale.ROOT).split(", ", -1);
+        var f = formats;
+        boolean isDate = name.equals("datestyle");
+        formats =
+                new Formats(
+                        isDate ? DateStyle.valueOf(words[0]) : f.dateStyle(),
+                        isDate ? DateOrder.valueOf(words[1]) : f.dateOrder(),
+                        name.equals("intervalstyle")
+                                ? IntervalStyle.valueOf(words[0])
+                                : f.intervalStyle(),
+                        name.equals("timezone")
+                                ? Objects.requireNonNull(Zones.find(text))
+                                : f.timeZone(),
+                        f.extraFloatDigits(),
+                        f.isByteaHex(),
+                        f.nowMicros());
+        return text;
     }
 
     @Override
