@@ -381,6 +381,11 @@ final class ScheduleComparison {
                             || statement.matches(".* (if not exists|or replace) .*"))) {
                 return Optional.of(Accepted.DUPLICATE_NAME);
             }
+            if (statement.matches("commit|set constraints all immediate")
+                    && one.isError("23503")
+                    && other.isError("23505")) {
+                return Optional.of(Accepted.ORDER_OF_DEFERRED_ERRORS);
+            }
             if ((other.isWaiting() || other.isError("40P01"))
                     && DDL.matcher(statement).lookingAt()
                     && hasSentObjectDdl) {

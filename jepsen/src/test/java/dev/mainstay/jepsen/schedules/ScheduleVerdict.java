@@ -30,6 +30,8 @@ sealed interface ScheduleVerdict {
         POSTGRES_FAILED,
         /// Two sessions made one name, and PostgreSQL reported the unique index of its catalog.
         DUPLICATE_NAME,
+        /// A deferred key and a deferred foreign key are both violated, and each server names one.
+        ORDER_OF_DEFERRED_ERRORS,
         /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not
         /// lock.
         STRICTER_OBJECT_LOCK,
