@@ -50,7 +50,12 @@ class RoutedScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"scripts/dml/merge.txt", "isolation/foreign-keys.txt"})
+    @ValueSource(
+            strings = {
+                "scripts/dml/merge.txt",
+                "isolation/foreign-keys.txt",
+                "isolation/order-of-row-locks.txt"
+            })
     void answers_areThoseOfPostgres(String file) throws IOException {
         assertPlaysAsRecorded(RESOURCES.resolve(file));
     }

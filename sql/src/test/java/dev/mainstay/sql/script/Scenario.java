@@ -1,5 +1,6 @@
 package dev.mainstay.sql.script;
 
+import java.util.concurrent.TimeUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -91,7 +92,8 @@ public final class Scenario implements AutoCloseable {
     }
 
     private void addAnswer(String name) {
-        var answer = session(name).answer.join();
+        // A session that waits unexpectedly would otherwise never answer.
+        var answer = session(name).answer.completeOnTimeout("still waits", 2, TimeUnit.MINUTES).join();
         answer.lines()
                 .filter(line -> !line.startsWith("SELECT "))
                 .forEach(line -> found.add(Script.INDENT + line));

@@ -8,8 +8,10 @@ import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Represents a transaction of another node in this leader's lock table. The real owner is created
@@ -35,6 +37,9 @@ final class ProxyLockOwner {
     private long term;
 
     private int session;
+
+    /// Completes when the latest request of [#inTurn] has ended. Belongs to the stream's thread.
+    private CompletableFuture<Boolean> lastQueued = CompletableFuture.completedFuture(true);
 
     ProxyLockOwner(LeaderLocks locks) {
         this.locks = locks;
@@ -64,10 +69,10 @@ final class ProxyLockOwner {
         return current;
     }
 
-    /// Takes a lock without waiting. Returns false if it is not free, or another request is
-    /// running.
+    /// Takes a lock without waiting. Returns false if it is not free, or an earlier request has not
+    /// ended.
     boolean takeNow(LockRequest request) {
-        if (!use.tryLock()) {
+        if (!lastQueued.isDone() || !use.tryLock()) {
             return false;
         }
         try {
@@ -75,6 +80,22 @@ final class ProxyLockOwner {
         } finally {
             use.unlock();
         }
+    }
+
+    /// Returns a request that first waits for the end of all earlier ones. The caller must run it.
+    /// A statement that got its rows out of order would deadlock with others that keep the order.
+    Supplier<byte[]> inTurn(Supplier<byte[]> request) {
+        var earlier = lastQueued;
+        var own = new CompletableFuture<Boolean>();
+        lastQueued = own;
+        return () -> {
+            try {
+                var _ = earlier.join();
+                return request.get();
+            } finally {
+                own.complete(true);
+            }
+        };
     }
 
     /// Runs a request for a lock, which may wait.

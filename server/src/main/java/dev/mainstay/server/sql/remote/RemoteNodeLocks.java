@@ -41,10 +41,11 @@ final class RemoteNodeLocks {
     }
 
     /// Handles one request. Returns the response at once where it can, so that this thread decides
-    /// the order; otherwise passes the work to `later` and returns [RemoteNode#DEFERRED].
-    byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> later) {
+    /// the order; otherwise passes the work to `threads` and returns [RemoteNode#DEFERRED].
+    byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> threads) {
         long name = in.varint();
         var owner = proxy(name);
+        Consumer<Supplier<byte[]>> later = work -> threads.accept(owner.inTurn(work));
         switch (op) {
             case OPEN -> owner.describe(in.int64(), (int) in.int64());
             case TAKE, TAKE_EXACT -> {
