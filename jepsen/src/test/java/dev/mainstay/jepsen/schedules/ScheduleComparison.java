@@ -56,7 +56,7 @@ final class ScheduleComparison {
     /// The sessions that have begun a transaction above READ COMMITTED.
     private final Set<Character> withFixedSnapshot = new HashSet<>();
 
-    /// Mainstay's answers at the first difference, if only queries of fixed snapshots differ.
+    /// Mainstay's answers at the first difference, if only reads of fixed snapshots differ.
     private final Map<Character, StepOutcome> differingReads = new HashMap<>();
 
     private int comparedSteps;
@@ -211,10 +211,18 @@ final class ScheduleComparison {
         if (withFixedSnapshot.containsAll(differing)
                 && differing.stream()
                         .allMatch(session ->
-                                outcomeOf(session, expected).isQueryResult()
-                                        && outcomeOf(session, actual).isQueryResult())) {
+                                hasReadOtherRows(
+                                        outcomeOf(session, expected),
+                                        outcomeOf(session, actual)))) {
             differing.forEach(session -> differingReads.put(session, outcomeOf(session, actual)));
         }
+    }
+
+    /// Returns whether two queries have results, or only PostgreSQL has missed a parent row.
+    private static boolean hasReadOtherRows(StepOutcome expected, StepOutcome actual) {
+        return expected.isError("23503")
+                ? !isStopped(actual)
+                : expected.isQueryResult() && actual.isQueryResult();
     }
 
     /// Returns whether only Mainstay has stopped a REINDEX, while another transaction has rebuilt

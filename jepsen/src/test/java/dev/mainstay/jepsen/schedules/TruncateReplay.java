@@ -6,9 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// Asks PostgreSQL what a snapshot holds of a table that was truncated later. PostgreSQL's TRUNCATE
-/// hides those rows, so the steps are repeated with a DELETE under the same lock in its place.
+/// hides those rows, so the steps are repeated with a DELETE under the same lock in its place. A
+/// change of a column's type hides parents from the check of a foreign key too, and is replaced by
+/// its lock alone.
 final class TruncateReplay {
     private static final String DELETE =
             """
@@ -26,9 +29,11 @@ final class TruncateReplay {
             end $$
             """;
 
+    private static final Pattern REWRITE = Pattern.compile("alter table (parent) alter v type .*");
+
     private final List<ScheduleStep> steps = new ArrayList<>();
     private final Map<Character, Integer> latestPositions = new HashMap<>();
-    private boolean hasTruncated;
+    private boolean hidesRows;
 
     void started(ScheduleStep step) {
         latestPositions.put(step.session(), steps.size());
@@ -40,7 +45,15 @@ final class TruncateReplay {
             int position = Objects.requireNonNull(latestPositions.get(session));
             var table = steps.get(position).text().replaceAll("^truncate | cascade$", "");
             steps.set(position, ScheduleStep.of(session, DELETE.replace("TABLE", table)));
-            hasTruncated = true;
+            hidesRows = true;
+        } else if (outcome.status().equals("ALTER TABLE")) {
+            int position = Objects.requireNonNull(latestPositions.get(session));
+            var rewrite = REWRITE.matcher(steps.get(position).text());
+            if (rewrite.matches()) {
+                var lock = rewrite.replaceFirst("do 'begin lock $1; end'");
+                steps.set(position, ScheduleStep.of(session, lock));
+                hidesRows = true;
+            }
         }
     }
 
@@ -48,7 +61,7 @@ final class TruncateReplay {
     /// other sessions may be open on PostgreSQL.
     boolean endsWith(Map<Character, StepOutcome> wanted, SqlNodes postgres, SqlSchedule schedule)
             throws IOException {
-        if (!hasTruncated || wanted.isEmpty()) {
+        if (!hidesRows || wanted.isEmpty()) {
             return false;
         }
         var latest = new HashMap<Character, StepOutcome>();

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.script;
 
-import java.util.concurrent.TimeUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// Plays statements of several sessions in a fixed order, like PostgreSQL's `isolationtester`.
@@ -93,7 +93,8 @@ public final class Scenario implements AutoCloseable {
 
     private void addAnswer(String name) {
         // A session that waits unexpectedly would otherwise never answer.
-        var answer = session(name).answer.completeOnTimeout("still waits", 2, TimeUnit.MINUTES).join();
+        var answer =
+                session(name).answer.completeOnTimeout("still waits", 2, TimeUnit.MINUTES).join();
         answer.lines()
                 .filter(line -> !line.startsWith("SELECT "))
                 .forEach(line -> found.add(Script.INDENT + line));
