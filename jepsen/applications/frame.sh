@@ -56,7 +56,11 @@ run_module() {
 }
 
 # The lines of a dump, without its random key. They are sorted because rows have no order.
-dumped() { pg_dump -U postgres "$1" | grep -vE '^\\(un)?restrict ' | sort; }
+# As in PostgreSQL, a restore moves the cast of a list of varchar values to its elements, so both go.
+dumped() {
+  pg_dump -U postgres "$1" | grep -vE '^\\(un)?restrict ' |
+    sed -E "s/\(('[^']*'::character varying)\)::text/\1/g; s/\((ARRAY\[[^]]*::character varying\])\)::text\[\]/\1/g" | sort
+}
 
 as_superuser -c "create role $PGUSER login password '$PGPASSWORD'" \
   -c "create database $PGDATABASE owner $PGUSER" -c "create database ${PGDATABASE}_copy"
