@@ -33,8 +33,8 @@ final class ColumnAliases {
     /// For each entry, the names that USING has taken in the enclosing joins.
     private final List<Set<String>> taken = new ArrayList<>();
 
-    /// Whether names in USING must be unique in the whole query. That is so if a merged column is
-    /// computed, because only its unqualified name can refer to it.
+    /// Whether names in USING must be unique in the whole query. That is so if a join without an
+    /// alias computes a merged column, because only its unqualified name can refer to it.
     private final boolean areMergedUnique;
 
     private final Set<String> merged = new HashSet<>();
@@ -82,7 +82,7 @@ final class ColumnAliases {
     }
 
     private static boolean hasComputedMergedColumn(RangeEntry entry) {
-        if (entry instanceof RangeEntry.Join join) {
+        if (entry instanceof RangeEntry.Join join && DeparseLevel.isUnnamed(join)) {
             for (int i = 0; i < join.mergedColumns(); i++) {
                 if (!(join.expressions().get(i) instanceof Expr.Var)) {
                     return true;
