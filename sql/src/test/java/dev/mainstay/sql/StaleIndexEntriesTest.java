@@ -168,7 +168,7 @@ class StaleIndexEntriesTest {
         assertThat(ask("select bt_index_check('by_day')")).startsWith("! XX002");
         assertThat(ask("select bt_index_check('first_day')")).startsWith("! XX002");
 
-        assertThat(upgrade()).hasSize(4).allMatch(line -> line.contains("is rebuilt"));
+        assertThat(upgrade()).hasSize(4).allMatch(line -> line.contains("has been rebuilt"));
 
         run("select bt_index_check(indexrelid, true) from pg_index where indrelid = 't'::regclass");
         run(
@@ -185,7 +185,7 @@ class StaleIndexEntriesTest {
                 create table stay (a int, b int, exclude using gist (int4range(a, b) with &&));
                 insert into stay values (1, 5)
                 """);
-        assertThat(upgrade()).hasSize(3).allMatch(line -> line.contains("is rebuilt"));
+        assertThat(upgrade()).hasSize(3).allMatch(line -> line.contains("has been rebuilt"));
         assertThat(ask("insert into stay values (4, 6)")).startsWith("! 23P01");
         assertThat(ask("reindex index concurrently stay_int4range_excl")).startsWith("! 0A000");
     }
@@ -259,7 +259,9 @@ class StaleIndexEntriesTest {
                         }
                     });
             try {
-                assertThat(upgrade()).hasSize(3).allMatch(line -> line.contains("is rebuilt"));
+                assertThat(upgrade())
+                        .hasSize(3)
+                        .allMatch(line -> line.contains("has been rebuilt"));
             } finally {
                 isDone.set(true);
                 writes.join();
