@@ -23,6 +23,7 @@ final class ColumnAliases {
     private final CurrentNames catalog;
     private final Query query;
     private final ColumnOrder order;
+    private final WholeRows wholeRows;
 
     /// The names by entry and column; null until chosen, and for dropped columns.
     private final List<@Nullable String[]> names = new ArrayList<>();
@@ -39,7 +40,8 @@ final class ColumnAliases {
 
     private final Set<String> merged = new HashSet<>();
 
-    ColumnAliases(CurrentNames catalog, Query query) {
+    ColumnAliases(CurrentNames catalog, Query query, WholeRows wholeRows) {
+        this.wholeRows = wholeRows;
         this.catalog = catalog;
         this.query = query;
         this.isListed = new boolean[query.range.size()];
@@ -106,7 +108,11 @@ final class ColumnAliases {
             for (int i = 0; i < entry.mergedColumns(); i++) {
                 var name = ofJoin[i];
                 if (name == null) {
-                    name = unique(entry.columns().get(i), join.entry() - 1);
+                    var wanted = entry.columns().get(i);
+                    // Otherwise the field would have to give way to the merged column.
+                    boolean isField =
+                            areMergedUnique && wholeRows.hasField(wanted, sources(join, i));
+                    name = unique(isField ? wanted + "_merged" : wanted, join.entry() - 1);
                     merged.add(name);
                     ofJoin[i] = name;
                 }
@@ -163,11 +169,20 @@ final class ColumnAliases {
         return candidate;
     }
 
+    private String ofColumn(String name, int entry) {
+        boolean mayRepeat =
+                !isMerged(name, entry)
+                        && isTaken(name, entry)
+                        && wholeRows.isOnlyField(entry + 1, name);
+        return mayRepeat ? name : unique(name, entry);
+    }
+
     private boolean isTaken(String name, int entry) {
-        if ((areMergedUnique && merged.contains(name)) || taken.get(entry).contains(name)) {
-            return true;
-        }
-        return Arrays.asList(names.get(entry)).contains(name);
+        return isMerged(name, entry) || Arrays.asList(names.get(entry)).contains(name);
+    }
+
+    private boolean isMerged(String name, int entry) {
+        return (areMergedUnique && merged.contains(name)) || taken.get(entry).contains(name);
     }
 
     private void choose(int entry) {
@@ -179,7 +194,7 @@ final class ColumnAliases {
             int i = column.slot();
             var own = real == null || i >= real.size() ? column.name() : real.get(i);
             if (ofEntry[i] == null) {
-                ofEntry[i] = unique(isAlias(range, i) ? range.columns().get(i) : own, entry);
+                ofEntry[i] = ofColumn(isAlias(range, i) ? range.columns().get(i) : own, entry);
             }
             isChanged |= !own.equals(ofEntry[i]);
         }
@@ -231,7 +246,7 @@ final class ColumnAliases {
             }
             var own = String.valueOf(of(input.entry(), input.slot() + 1));
             var wanted = i < join.columns().size() ? join.columns().get(i) : own;
-            ofJoin[i] = isNamed ? unique(wanted, entry) : own;
+            ofJoin[i] = isNamed ? ofColumn(wanted, entry) : own;
             isListed[entry] |= isNamed && !own.equals(ofJoin[i]);
         }
     }

@@ -27,7 +27,11 @@ final class DeparseLevel {
 
     /// @param reserved names that no table may get
     DeparseLevel(
-            CurrentNames names, Query query, @Nullable DeparseLevel parent, List<String> reserved) {
+            CurrentNames names,
+            Query query,
+            @Nullable DeparseLevel parent,
+            List<String> reserved,
+            boolean isStored) {
         this.query = query;
         this.parent = parent;
         var taken = new HashSet<@Nullable String>(reserved);
@@ -40,7 +44,7 @@ final class DeparseLevel {
                             && query.onConflict.excludedEntry() == tables.size() + 1;
             tables.add(isExcluded ? "excluded" : unique(tableName(names, entry), taken));
         }
-        columns = new ColumnAliases(names, query);
+        columns = new ColumnAliases(names, query, new WholeRows(query, isStored));
     }
 
     /// Returns the level for an expression over one table.
@@ -76,7 +80,7 @@ final class DeparseLevel {
                             null,
                             null));
         }
-        return new DeparseLevel(names, query, null, List.of());
+        return new DeparseLevel(names, query, null, List.of(), false);
     }
 
     private static @Nullable String tableName(CurrentNames names, RangeEntry entry) {

@@ -12,8 +12,8 @@
 /// **Expressions:** [ExpressionText], [ColumnText], [LiteralText], [OperatorText], [CallText],
 /// [SpecialFormText], [OrderedSetAggregates], [CastNode], [SubLinkText], [Parenthesization].
 ///
-/// **Names:** [DeparseLevel], [ColumnAliases], [ColumnOrder], [FieldNames], [CurrentNames],
-/// [ObjectNameText], [ObjectDescriptions].
+/// **Names:** [DeparseLevel], [ColumnAliases], [ColumnOrder], [WholeRows], [FieldNames],
+/// [CurrentNames], [ObjectNameText], [ObjectDescriptions].
 ///
 /// **Partition bounds:** [PartitionText].
 @NullMarked
