@@ -369,20 +369,11 @@ final class ScheduleComparison {
             if (isRefusedAtReadCommitted(session, other)) {
                 return Optional.empty();
             }
-            if (history.mayFailSerialization(session) && other.isError("40001")) {
-                return Optional.of(Accepted.STRICTER_SERIALIZABLE);
-            }
-            var isOfFreedKey = other.message().contains("was freed");
-            if (other.isError("40001") && isOfFreedKey && history.overlapsCommit(session)) {
-                return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
+            var stricter = reasonForOwnFailure(session, other);
+            if (stricter.isPresent()) {
+                return stricter;
             }
             var statement = latestStep(session).text();
-            if (other.isError("40001")
-                    && olderThanAttach.contains(session)
-                    && history.overlapsCommit(session)
-                    && WRITE_OF_PARTITIONS.matcher(statement).find()) {
-                return Optional.of(Accepted.STRICTER_AFTER_REWRITE);
-            }
             if (one.isError("23505")
                     && one.message().contains("constraint \"pg_")
                     && (other.status().startsWith("ERROR 42")
@@ -416,6 +407,23 @@ final class ScheduleComparison {
             }
         }
         return earlierChoice;
+    }
+
+    /// Returns why Mainstay may give a 40001 that PostgreSQL does not give.
+    private Optional<Accepted> reasonForOwnFailure(char session, StepOutcome outcome) {
+        if (!outcome.isError("40001") || !history.overlapsCommit(session)) {
+            return Optional.empty();
+        }
+        if (history.mayFailSerialization(session)) {
+            return Optional.of(Accepted.STRICTER_SERIALIZABLE);
+        }
+        if (outcome.message().contains("was freed")) {
+            return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
+        }
+        return olderThanAttach.contains(session)
+                        && WRITE_OF_PARTITIONS.matcher(latestStep(session).text()).find()
+                ? Optional.of(Accepted.STRICTER_AFTER_REWRITE)
+                : Optional.empty();
     }
 
     /// At READ COMMITTED, PostgreSQL gives 40001 only for a row that has left its partition.
