@@ -108,11 +108,7 @@ final class ColumnAliases {
             for (int i = 0; i < entry.mergedColumns(); i++) {
                 var name = ofJoin[i];
                 if (name == null) {
-                    var wanted = entry.columns().get(i);
-                    // Otherwise the field would have to give way to the merged column.
-                    boolean isField =
-                            areMergedUnique && wholeRows.hasField(wanted, sources(join, i));
-                    name = unique(isField ? wanted + "_merged" : wanted, join.entry() - 1);
+                    name = unique(entry.columns().get(i), join.entry() - 1);
                     merged.add(name);
                     ofJoin[i] = name;
                 }
@@ -246,7 +242,7 @@ final class ColumnAliases {
             }
             var own = String.valueOf(of(input.entry(), input.slot() + 1));
             var wanted = i < join.columns().size() ? join.columns().get(i) : own;
-            ofJoin[i] = isNamed ? ofColumn(wanted, entry) : own;
+            ofJoin[i] = isNamed ? unique(wanted, entry) : own;
             isListed[entry] |= isNamed && !own.equals(ofJoin[i]);
         }
     }

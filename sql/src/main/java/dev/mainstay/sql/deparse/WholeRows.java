@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The entries of one query level whose whole rows are used as anonymous records. The names of
-/// their columns show in results, as the keys of `row_to_json` do, so stored SQL must keep those
-/// names.
+/// their columns show in results, as the keys of `row_to_json` do, so stored SQL keeps repeated
+/// names where it can. Where it cannot, [ColumnText] restores the names with a subquery.
 final class WholeRows {
 
     private final Query query;
@@ -44,14 +44,6 @@ final class WholeRows {
             collect(link.query(), depth + 1);
         }
         ExprTree.each(expression, child -> collect(child, depth));
-    }
-
-    /// Returns whether a whole row has a field of this name, other than the rows of these columns.
-    boolean hasField(String name, List<Expr.Var> others) {
-        return references.stream()
-                .filter(row -> isWholeRow(row) && !(entry(row) instanceof RangeEntry.Join))
-                .filter(row -> others.stream().noneMatch(other -> other.entry() == row.entry()))
-                .anyMatch(row -> entry(row).columns().contains(name));
     }
 
     /// Returns whether an entry's columns of this name are used only as fields of its whole row,
