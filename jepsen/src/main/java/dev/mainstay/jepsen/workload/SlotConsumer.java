@@ -94,13 +94,16 @@ final class SlotConsumer implements Worker {
         }
     }
 
-    /// Reads until every transaction up to `lsn` is recorded.
+    /// Reads until every transaction up to `lsn` is recorded. Fails if the stream stands still.
     void readUpTo(long lsn) throws InterruptedException {
-        var _ =
-                SqlLink.insist(() -> {
-                    step();
-                    return Optional.of(position).filter(reached -> reached >= lsn);
-                });
+        while (position < lsn) {
+            long before = position;
+            var _ =
+                    SqlLink.insist(() -> {
+                        step();
+                        return Optional.of(position).filter(reached -> reached > before);
+                    });
+        }
     }
 
     /// Each attempt to create a slot has a name of its own, because an earlier one may still run.

@@ -13,6 +13,8 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +31,10 @@ public final class LogicalDecoder implements AutoCloseable {
 
     /// A transaction's keys spill beyond this size, even if `logical_decoding_work_mem` is higher.
     private static final long HEAP_BYTES_MAX = Thresholds.of(16 << 20, 600);
+
+    /// A batch begins no further transaction after this time. Between batches the sender passes the
+    /// messages on, and notices a client that has gone.
+    private static final Duration BATCH_TIME = Duration.ofMillis(50);
 
     private final Source source;
     private final StoredSlot slot;
@@ -119,6 +125,8 @@ public final class LogicalDecoder implements AutoCloseable {
             if (!StoredSlot.find(view, slot.name()).isKept(view)) {
                 throw source.lost.get();
             }
+            long began = lsn();
+            var deadline = Deadline.in(BATCH_TIME);
             boolean hasAll =
                     history.read(
                             view,
@@ -127,7 +135,8 @@ public final class LogicalDecoder implements AutoCloseable {
                                 isAtEnd =
                                         first.lsn() > uptoLsn
                                                 || (count > 0 && count >= uptoMessages);
-                                return isAtEnd ? null : begin(first);
+                                boolean isLate = lsn() > began && deadline.hasPassed();
+                                return isAtEnd || isLate ? null : begin(first);
                             });
             isAtEnd |= hasAll;
         } catch (SqlException e) {
