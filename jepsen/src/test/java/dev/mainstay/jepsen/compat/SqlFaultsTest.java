@@ -107,8 +107,9 @@ class SqlFaultsTest {
         var acknowledged = commitCutOff(old);
         assertThat(acknowledged).isNotEmpty();
         arena.kill(old);
-        arena.links().orElseThrow().heal();
         write("insert into tail values (0) on conflict do nothing");
+        // Only in the new term, because a healed link delivers the entries that it has held back.
+        arena.links().orElseThrow().heal();
 
         arena.start(old);
 
