@@ -45,8 +45,8 @@ final class Simplifier {
                             : constants(context, e, e.function(), e.arguments());
             case Expr.ScalarArrayCall e ->
                     constants(context, e, e.function(), List.of(e.scalar(), e.array()));
-            case Expr.CoerceViaText e -> folded(context, e, List.of(e.argument()));
-            case Expr.CoerceArray e -> folded(context, e, List.of(e.argument()));
+            case Expr.CoerceViaText e -> cast(context, e, e.argument());
+            case Expr.CoerceArray e -> cast(context, e, e.argument());
             case Expr.Field e -> folded(context, e, List.of(e.row()));
             case Expr.ArrayOf e -> folded(context, e, e.elements());
             case Expr.Relabel e ->
@@ -109,6 +109,13 @@ final class Simplifier {
             }
         }
         return constants(context, expression, function, arguments);
+    }
+
+    /// A cast of NULL is NULL, even if the cast is not immutable.
+    private static Expr cast(PlanContext context, Expr expression, Expr argument) {
+        return argument instanceof Expr.Const known && known.value() == null
+                ? new Expr.Const(expression.type(), expression.typmod(), null, 0)
+                : folded(context, expression, List.of(argument));
     }
 
     private static Expr constants(
