@@ -105,6 +105,9 @@ public enum Feature {
 
     /// Values of type `aclitem` refer to a role by a key that a rename does not change.
     ROLE_KEYS(4, "an aclitem that follows its role"),
+
+    /// Stored SQL gives the field names of a whole row whose columns need other aliases.
+    FIELD_NAMES(4, "field names in a stored query"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -10,6 +10,7 @@ import dev.mainstay.sql.ast.TableRef.RangeFunction;
 import dev.mainstay.sql.ast.TableRef.RangeSubselect;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableRef.RowsFromItem;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query.FromItem;
@@ -47,6 +48,22 @@ final class FromAnalyzer {
     }
 
     static Item item(QueryScope scope, TableRef written) {
+        var item = entry(scope, written);
+        var alias = written.alias();
+        if (alias == null || alias.fieldNames().isEmpty()) {
+            return item;
+        }
+        if (!scope.analysis.isStoredText()) {
+            throw SqlErrors.syntax("syntax error at or near \"AS\"");
+        }
+        // The entry has the field names, and the query refers to its columns by the aliases.
+        var names = new ArrayList<>(item.top().names());
+        RangeTable.rename("table", alias.aliasname(), names, alias.colnames());
+        var named = item.top().named(names);
+        return new Item(item.from(), named, List.of(named));
+    }
+
+    private static Item entry(QueryScope scope, TableRef written) {
         return switch (written) {
             case RangeVar table -> table(scope, table);
             case TableRef.RangeTableAsOf past -> pastTable(scope, past);

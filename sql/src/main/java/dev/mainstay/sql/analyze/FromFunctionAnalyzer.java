@@ -228,6 +228,7 @@ final class FromFunctionAnalyzer {
             add("ordinality", Oids.INT8, -1);
         }
         var shown = alias == null ? name : alias.aliasname();
+        var ownNames = List.copyOf(names);
         RangeTable.rename("table", shown, names, alias);
         boolean isLateral =
                 function.lateral()
@@ -240,6 +241,7 @@ final class FromFunctionAnalyzer {
                 new RangeEntry.Function(
                         calls,
                         widths,
+                        ownNames,
                         function.ordinality(),
                         isLateral,
                         shown,

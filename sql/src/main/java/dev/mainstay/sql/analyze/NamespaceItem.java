@@ -43,6 +43,12 @@ record NamespaceItem(
                 isLateralAllowed);
     }
 
+    /// Returns the item as visible in every way, with these names for its columns.
+    NamespaceItem named(List<String> aliases) {
+        return new NamespaceItem(
+                alias, entry, range, relation, aliases, columns, true, true, false, true);
+    }
+
     NamespaceItem lateral(boolean isOnly, boolean isAllowed) {
         return new NamespaceItem(
                 alias,

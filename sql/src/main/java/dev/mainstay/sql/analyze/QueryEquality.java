@@ -149,6 +149,7 @@ final class QueryEquality {
                     b instanceof RangeEntry.Function y
                             && x.hasOrdinality() == y.hasOrdinality()
                             && x.widths().equals(y.widths())
+                            && x.ownNames().equals(y.ownNames())
                             && areEqual(x.calls(), y.calls(), ExpressionEquality::areEqual);
             case RangeEntry.Values x ->
                     b instanceof RangeEntry.Values y

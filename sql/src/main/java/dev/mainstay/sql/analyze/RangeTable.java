@@ -145,22 +145,27 @@ final class RangeTable {
         return item;
     }
 
-    /// Replaces column names by the alias's column names, skipping dropped columns.
+    /// Gives an entry's columns the names that its alias has for them.
     static void rename(String what, String table, List<String> names, @Nullable Alias alias) {
-        if (alias == null || alias.colnames().isEmpty()) {
-            return;
+        if (alias != null) {
+            var fields = alias.fieldNames();
+            rename(what, table, names, fields.isEmpty() ? alias.colnames() : fields);
         }
+    }
+
+    /// Replaces column names by aliases, skipping dropped columns.
+    static void rename(String what, String table, List<String> names, List<String> aliases) {
         int next = 0;
-        for (int i = 0; i < names.size() && next < alias.colnames().size(); i++) {
+        for (int i = 0; i < names.size() && next < aliases.size(); i++) {
             if (!names.get(i).isEmpty()) {
-                names.set(i, alias.colnames().get(next++));
+                names.set(i, aliases.get(next++));
             }
         }
-        if (next < alias.colnames().size()) {
+        if (next < aliases.size()) {
             long available = names.stream().filter(name -> !name.isEmpty()).count();
             throw SqlErrors.invalidColumnReference(
                     "%s \"%s\" has %d columns available but %d columns specified"
-                            .formatted(what, table, available, alias.colnames().size()));
+                            .formatted(what, table, available, aliases.size()));
         }
     }
 }

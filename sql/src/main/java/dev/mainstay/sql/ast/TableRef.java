@@ -12,7 +12,13 @@ public sealed interface TableRef {
 
     @Nullable Alias alias();
 
-    record Alias(String aliasname, List<String> colnames) {}
+    /// @param fieldNames only in stored SQL, after AS: the columns' names in the item's whole row,
+    ///   where `colnames` had to differ from them to be unambiguous
+    record Alias(String aliasname, List<String> colnames, List<String> fieldNames) {
+        public Alias(String aliasname, List<String> colnames) {
+            this(aliasname, colnames, List.of());
+        }
+    }
 
     /// The name of a relation, in FROM or in DDL.
     ///

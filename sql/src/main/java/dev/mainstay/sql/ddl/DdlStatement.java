@@ -10,8 +10,10 @@ import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
@@ -144,6 +146,16 @@ public final class DdlStatement {
 
     public boolean allows(Feature feature) {
         return context.transactions().store().allows(feature);
+    }
+
+    /// Returns a deparser for the SQL that this statement stores.
+    public Deparser deparser() {
+        return Deparser.forStorage(view(), allows(Feature.FIELD_NAMES));
+    }
+
+    /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.
+    public Deparser deparser(CatalogView before) {
+        return Deparser.afterRenaming(before, view(), allows(Feature.FIELD_NAMES));
     }
 
     public UserIdentity identity() {

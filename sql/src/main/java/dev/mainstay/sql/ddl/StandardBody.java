@@ -46,7 +46,7 @@ public final class StandardBody {
             throw SqlErrors.invalidFunction(
                     "SQL function with unquoted function body cannot have polymorphic arguments");
         }
-        var deparser = Deparser.forStorage(ddl.view());
+        var deparser = ddl.deparser();
         if (body.size() == 1 && body.getFirst() instanceof ReturnStmt(var value)) {
             return write(List.of(analyze(SelectStmt.of(value))), true, deparser);
         }

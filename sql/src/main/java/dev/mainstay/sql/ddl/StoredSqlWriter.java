@@ -11,7 +11,6 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Reference;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -99,7 +98,7 @@ public final class StoredSqlWriter {
     }
 
     private Stored stored(Expr expression, @Nullable Relation relation) {
-        var text = Deparser.forStorage(ddl.view()).expression(expression, relation);
+        var text = ddl.deparser().expression(expression, relation);
         return new Stored(text, expression, ddl.view());
     }
 

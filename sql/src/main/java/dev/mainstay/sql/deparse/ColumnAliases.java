@@ -23,7 +23,6 @@ final class ColumnAliases {
     private final CurrentNames catalog;
     private final Query query;
     private final ColumnOrder order;
-    private final WholeRows wholeRows;
 
     /// The names by entry and column; null until chosen, and for dropped columns.
     private final List<@Nullable String[]> names = new ArrayList<>();
@@ -40,8 +39,7 @@ final class ColumnAliases {
 
     private final Set<String> merged = new HashSet<>();
 
-    ColumnAliases(CurrentNames catalog, Query query, WholeRows wholeRows) {
-        this.wholeRows = wholeRows;
+    ColumnAliases(CurrentNames catalog, Query query) {
         this.catalog = catalog;
         this.query = query;
         this.isListed = new boolean[query.range.size()];
@@ -74,13 +72,30 @@ final class ColumnAliases {
 
     /// Returns the column aliases to write after the entry; empty if it needs none.
     List<String> list(int entry) {
-        var list = new ArrayList<String>();
-        if (isListed[entry - 1]) {
-            for (var column : order.of(entry)) {
-                list.add(String.valueOf(of(entry, column.slot() + 1)));
-            }
+        return isListed[entry - 1] || !fields(entry).isEmpty() ? aliases(entry) : List.of();
+    }
+
+    /// Returns the field names that stored SQL gives after an entry's aliases; empty if the aliases
+    /// say the same. These names show in results, as the keys of `row_to_json` do. The row of a
+    /// table or view has the field names of its type.
+    List<String> fields(int entry) {
+        var range = query.range.get(entry - 1);
+        if (!catalog.keepsFieldNames() || DeparseLevel.relation(range) != 0) {
+            return List.of();
         }
-        return list;
+        var own = range.columns();
+        var fields =
+                order.of(entry).stream()
+                        .map(ColumnOrder.Column::slot)
+                        .map(i -> i < own.size() ? own.get(i) : String.valueOf(of(entry, i + 1)))
+                        .toList();
+        return fields.equals(aliases(entry)) ? List.of() : fields;
+    }
+
+    private List<String> aliases(int entry) {
+        return order.of(entry).stream()
+                .map(column -> String.valueOf(of(entry, column.slot() + 1)))
+                .toList();
     }
 
     private static boolean hasComputedMergedColumn(RangeEntry entry) {
@@ -158,27 +173,13 @@ final class ColumnAliases {
     }
 
     private String unique(String name, int entry) {
-        var candidate = name;
-        for (int i = 1; isTaken(candidate, entry); i++) {
-            candidate = name + "_" + i;
-        }
-        return candidate;
-    }
-
-    private String ofColumn(String name, int entry) {
-        boolean mayRepeat =
-                !isMerged(name, entry)
-                        && isTaken(name, entry)
-                        && wholeRows.isOnlyField(entry + 1, name);
-        return mayRepeat ? name : unique(name, entry);
+        return DeparseLevel.unique(name, candidate -> isTaken(candidate, entry));
     }
 
     private boolean isTaken(String name, int entry) {
-        return isMerged(name, entry) || Arrays.asList(names.get(entry)).contains(name);
-    }
-
-    private boolean isMerged(String name, int entry) {
-        return (areMergedUnique && merged.contains(name)) || taken.get(entry).contains(name);
+        return (areMergedUnique && merged.contains(name))
+                || taken.get(entry).contains(name)
+                || Arrays.asList(names.get(entry)).contains(name);
     }
 
     private void choose(int entry) {
@@ -190,7 +191,7 @@ final class ColumnAliases {
             int i = column.slot();
             var own = real == null || i >= real.size() ? column.name() : real.get(i);
             if (ofEntry[i] == null) {
-                ofEntry[i] = ofColumn(isAlias(range, i) ? range.columns().get(i) : own, entry);
+                ofEntry[i] = unique(isAlias(range, i) ? range.columns().get(i) : own, entry);
             }
             isChanged |= !own.equals(ofEntry[i]);
         }

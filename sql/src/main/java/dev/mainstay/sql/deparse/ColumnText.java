@@ -5,8 +5,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.IdentifierQuoting;
-import dev.mainstay.sql.type.Oids;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Writes column references.
@@ -51,11 +49,6 @@ final class ColumnText {
                             .formatted(range.columns().get(column - 1)));
         }
         var table = level.table(entry);
-        if (table != null && column == 0 && variable.type() == Oids.RECORD && out.style.isExact()) {
-            if (writeWithOwnNames(out, IdentifierQuoting.quote(table), level, entry)) {
-                return null;
-            }
-        }
         if (table != null && (out.isPrefixing() || name == null)) {
             out.add(IdentifierQuoting.quote(table)).add(".");
         }
@@ -66,29 +59,6 @@ final class ColumnText {
             out.add(isItem ? "::" + out.names.type(variable.type(), variable.typmod()) : "");
         }
         return name;
-    }
-
-    /// Writes a whole row as a subquery that gives the fields their own names, if the entry's
-    /// aliases had to change one. Returns false, and writes nothing, if the aliases changed none.
-    private static boolean writeWithOwnNames(
-            SqlWriter out, String table, DeparseLevel level, int entry) {
-        var own = level.entry(entry).columns();
-        var fields = new StringJoiner(", ");
-        boolean isRenamed = false;
-        for (int i = 0; i < own.size(); i++) {
-            var alias = level.columns().of(entry, i + 1);
-            if (alias != null) {
-                isRenamed |= !alias.equals(own.get(i));
-                var name = IdentifierQuoting.quote(own.get(i));
-                fields.add(table + "." + IdentifierQuoting.quote(alias) + " AS " + name);
-            }
-        }
-        if (isRenamed) {
-            // An outer join can make the row NULL, which differs from a row of NULLs.
-            out.add("(SELECT r.*::record FROM (SELECT " + fields)
-                    .add(" WHERE " + table + ".* IS DISTINCT FROM NULL) r)");
-        }
-        return isRenamed;
     }
 
     /// Returns the outermost aliased join that hides the entry's own name here, or 0.

@@ -3,10 +3,12 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Texts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One query level during deparsing, with the names chosen for its tables and columns. PostgreSQL:
@@ -27,11 +29,7 @@ final class DeparseLevel {
 
     /// @param reserved names that no table may get
     DeparseLevel(
-            CurrentNames names,
-            Query query,
-            @Nullable DeparseLevel parent,
-            List<String> reserved,
-            boolean isStored) {
+            CurrentNames names, Query query, @Nullable DeparseLevel parent, List<String> reserved) {
         this.query = query;
         this.parent = parent;
         var taken = new HashSet<@Nullable String>(reserved);
@@ -42,9 +40,12 @@ final class DeparseLevel {
             boolean isExcluded =
                     query.onConflict != null
                             && query.onConflict.excludedEntry() == tables.size() + 1;
-            tables.add(isExcluded ? "excluded" : unique(tableName(names, entry), taken));
+            var name = tableName(names, entry);
+            tables.add(
+                    isExcluded ? "excluded" : name == null ? null : unique(name, taken::contains));
+            taken.add(tables.getLast());
         }
-        columns = new ColumnAliases(names, query, new WholeRows(query, isStored));
+        columns = new ColumnAliases(names, query);
     }
 
     /// Returns the level for an expression over one table.
@@ -80,7 +81,7 @@ final class DeparseLevel {
                             null,
                             null));
         }
-        return new DeparseLevel(names, query, null, List.of(), false);
+        return new DeparseLevel(names, query, null, List.of());
     }
 
     private static @Nullable String tableName(CurrentNames names, RangeEntry entry) {
@@ -107,15 +108,14 @@ final class DeparseLevel {
         return entry instanceof RangeEntry.Join join && join.alias().equals("unnamed_join");
     }
 
-    private static @Nullable String unique(@Nullable String name, Set<@Nullable String> taken) {
-        if (name == null || taken.add(name)) {
-            return name;
+    /// Returns the name if it is free, and else the name with a number, in the length of a name.
+    static String unique(String name, Predicate<String> isTaken) {
+        var candidate = name;
+        for (int i = 1; isTaken.test(candidate); i++) {
+            var number = "_" + i;
+            candidate = Texts.clip(name, Texts.NAME_BYTES - number.length()) + number;
         }
-        for (int i = 1; ; i++) {
-            if (taken.add(name + "_" + i)) {
-                return name + "_" + i;
-            }
-        }
+        return candidate;
     }
 
     RangeEntry entry(int number) {

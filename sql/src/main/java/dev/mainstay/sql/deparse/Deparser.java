@@ -34,22 +34,24 @@ public final class Deparser {
 
     /// Returns a deparser for SQL that the catalog stores. Its names do not depend on the search
     /// path. It throws 54001 for a definition that nests too deeply.
-    public static Deparser forStorage(CatalogView catalog) {
-        return new Deparser(
-                afterRenaming(catalog, catalog).names, Formats.DEFAULT, DeparseStyle.STORED, true);
+    ///
+    /// @param keepsFieldNames whether every member of the cluster reads field names in stored SQL
+    public static Deparser forStorage(CatalogView catalog, boolean keepsFieldNames) {
+        var names = afterRenaming(catalog, catalog, keepsFieldNames).names;
+        return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED, true);
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.
-    public static Deparser afterRenaming(CatalogView before, CatalogView after) {
-        var names = new CurrentNames(new ObjectNameText(after, true), before);
+    public static Deparser afterRenaming(
+            CatalogView before, CatalogView after, boolean keepsFieldNames) {
+        var names = new CurrentNames(new ObjectNameText(after, true), before, keepsFieldNames);
         return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED, false);
     }
 
     /// Returns a deparser for display. It qualifies only the names that the search path would not
     /// find.
-
     public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle style) {
-        var names = new CurrentNames(new ObjectNameText(catalog, false), catalog);
+        var names = new CurrentNames(new ObjectNameText(catalog, false), catalog, false);
         return new Deparser(names, formats, style, false);
     }
 

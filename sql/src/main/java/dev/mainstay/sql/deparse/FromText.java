@@ -81,7 +81,7 @@ final class FromText {
                     QueryText.write(out, e.query(), List.of(), true);
                     out.add(")");
                 }
-                case RangeEntry.Function e -> functions(e);
+                case RangeEntry.Function e -> functions(e, number);
                 case RangeEntry.Values e -> {
                     out.add(out.style.isIndented() ? "( " : "(");
                     QueryText.values(out, e.rows());
@@ -99,10 +99,21 @@ final class FromText {
         if (isNamed || !columns.isEmpty()) {
             out.add(" ").name(String.valueOf(level.table(number)));
         }
-        if (entry instanceof RangeEntry.Function e && definesColumns(e) && !isRowsFrom(e)) {
+        if (entry instanceof RangeEntry.Function e && definesColumns(e) && !isRowsFrom(e, number)) {
             definitions(e, 0, columns);
-        } else if (!columns.isEmpty()) {
-            out.add("(").list(columns);
+        } else {
+            aliases(number);
+        }
+    }
+
+    private void aliases(int entry) {
+        names("(", level.columns().list(entry));
+        names(" AS (", level.columns().fields(entry));
+    }
+
+    private void names(String opening, List<String> names) {
+        if (!names.isEmpty()) {
+            out.add(opening).list(names);
             out.add(")");
         }
     }
@@ -128,13 +139,19 @@ final class FromText {
         return entry.calls().stream().anyMatch(this::isUndefined);
     }
 
-    private boolean isRowsFrom(RangeEntry.Function entry) {
-        return entry.calls().size() > 1 || (definesColumns(entry) && entry.hasOrdinality());
+    private boolean isRowsFrom(RangeEntry.Function entry, int number) {
+        // A column definition list in the alias leaves no place for other names.
+        boolean needsAliases =
+                entry.hasOrdinality()
+                        || !entry.ownNames().equals(entry.columns())
+                        || (out.style.isExact()
+                                && !entry.ownNames().equals(level.columns().list(number)));
+        return entry.calls().size() > 1 || (definesColumns(entry) && needsAliases);
     }
 
-    private void functions(RangeEntry.Function entry) {
+    private void functions(RangeEntry.Function entry, int number) {
         out.add(entry.isLateral() ? "LATERAL " : "");
-        if (!isRowsFrom(entry)) {
+        if (!isRowsFrom(entry, number)) {
             call(entry.calls().getFirst());
         } else if (entry.calls().stream().allMatch(this::isUnnest)) {
             out.add("UNNEST(");
@@ -157,7 +174,7 @@ final class FromText {
             int width = entry.widths().get(i);
             if (isUndefined(entry.calls().get(i))) {
                 out.add(" AS ");
-                definitions(entry, first, entry.columns().subList(first, first + width));
+                definitions(entry, first, entry.ownNames().subList(first, first + width));
             }
             first += width;
         }
@@ -221,11 +238,7 @@ final class FromText {
         out.add(isWrapped ? ")" : "");
         if (isNamed) {
             out.add(" ").name(String.valueOf(level.table(join.entry())));
-            var columns = level.columns().list(join.entry());
-            if (!columns.isEmpty()) {
-                out.add("(").list(columns);
-                out.add(")");
-            }
+            aliases(join.entry());
         }
     }
 

@@ -227,7 +227,7 @@ final class SqlWriter {
         boolean outerPrefixing = isPrefixing;
         // PostgreSQL counts the two hidden tables of a view, and so always qualifies columns.
         isPrefixing = true;
-        var inner = new DeparseLevel(names, query, outerLevel, reserved, style.isExact());
+        var inner = new DeparseLevel(names, query, outerLevel, reserved);
         level = inner;
         descend(QUERY_LEVELS);
         work.accept(inner);

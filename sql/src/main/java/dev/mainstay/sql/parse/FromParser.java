@@ -270,7 +270,14 @@ final class FromParser {
         if (!t.accept(AS) && !t.peek().isColumnName()) {
             return null;
         }
-        return new Alias(NameParser.column(t), NameParser.optionalColumns(t));
+        return alias(t, NameParser.column(t));
+    }
+
+    private static Alias alias(Tokens t, String name) {
+        var columns = NameParser.optionalColumns(t);
+        return columns.isEmpty() || !t.is(AS, LPAREN) || !t.accept(AS)
+                ? new Alias(name, columns)
+                : new Alias(name, columns, NameParser.inParentheses(t));
     }
 
     private static TableRef sample(Tokens t, RangeVar table) {
@@ -316,7 +323,7 @@ final class FromParser {
                 columns = columns(t);
                 alias = new Alias(name, List.of());
             } else {
-                alias = new Alias(name, NameParser.optionalColumns(t));
+                alias = alias(t, name);
             }
         }
         return new RangeFunction(isLateral, hasOrdinality, isRowsFrom, functions, alias, columns);

@@ -126,6 +126,7 @@ final class ScanPlanner {
                         source.alias(),
                         calls,
                         source.widths(),
+                        source.ownNames(),
                         source.hasOrdinality(),
                         source.columns(),
                         source.types(),

@@ -144,6 +144,7 @@ public final class QueryTree {
                     new RangeEntry.Function(
                             ExprTree.map(e.calls(), by),
                             e.widths(),
+                            e.ownNames(),
                             e.hasOrdinality(),
                             e.isLateral(),
                             e.alias(),

@@ -79,10 +79,12 @@ public sealed interface RangeEntry {
 
     /// One function in FROM, or several with ROWS FROM. `widths` has each call's number of columns.
     ///
+    /// @param ownNames the names that the functions know their columns by, whatever the aliases
     /// @param collations those that a column definition list names; 0 for the other columns
     record Function(
             List<Expr> calls,
             List<Integer> widths,
+            List<String> ownNames,
             boolean hasOrdinality,
             boolean isLateral,
             String alias,

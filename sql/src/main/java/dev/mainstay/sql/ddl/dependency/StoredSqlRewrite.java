@@ -365,7 +365,7 @@ public final class StoredSqlRewrite {
     }
 
     private Deparser deparser() {
-        return Deparser.afterRenaming(before, ddl.view());
+        return ddl.deparser(before);
     }
 
     private static Index withTexts(Index index, List<String> texts) {

@@ -19,7 +19,6 @@ import dev.mainstay.sql.ddl.index.CreateIndex;
 import dev.mainstay.sql.ddl.index.ExclusionDdl;
 import dev.mainstay.sql.ddl.index.IndexCollations;
 import dev.mainstay.sql.ddl.index.OperatorClasses;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -211,7 +210,7 @@ final class AlterColumnType {
                                     column.name(),
                                     typeName(changed.type())));
         }
-        changed.defaultText(Deparser.forStorage(ddl.view()).expression(value, relation));
+        changed.defaultText(ddl.deparser().expression(value, relation));
     }
 
     /// Returns whether a timestamp column can gain or lose its time zone without a rewrite. The

@@ -16,7 +16,6 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.PartitionText;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -152,9 +151,7 @@ public final class ConcurrentDetach {
     /// Leaves the bound behind as a check, as PostgreSQL does. The check of a hash partition would
     /// name the parent.
     private void keepAsCheck(Relation parent, Relation table, PartitionBound bound) {
-        var conditions =
-                new PartitionText(ddl.view(), Deparser.forStorage(ddl.view()), parent)
-                        .conditions(bound);
+        var conditions = new PartitionText(ddl.view(), ddl.deparser(), parent).conditions(bound);
         var condition =
                 new StoredSqlWriter(ddl)
                         .retyped(String.join(" AND ", conditions), table, DdlExpressionKind.CHECK);

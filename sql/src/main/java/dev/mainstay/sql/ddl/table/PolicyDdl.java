@@ -14,7 +14,6 @@ import dev.mainstay.sql.catalog.RowSecurity.Policy;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.QueryReferences;
 import dev.mainstay.sql.ddl.RelationDraft;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
@@ -210,8 +209,7 @@ public final class PolicyDdl {
         }
         var query = Analyzer.forDefinitions(ddl.analyzer()).policyCondition(written, table);
         ddl.locks.lockSources(query);
-        return Deparser.forStorage(ddl.view())
-                .expression(Objects.requireNonNull(query.where), table);
+        return ddl.deparser().expression(Objects.requireNonNull(query.where), table);
     }
 
     private void store(Relation table, Policy policy) {

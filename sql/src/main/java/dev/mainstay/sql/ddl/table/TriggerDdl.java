@@ -13,7 +13,6 @@ import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -227,7 +226,7 @@ public final class TriggerDdl {
                     }
                     return false;
                 });
-        var text = Deparser.forStorage(ddl.view()).triggerCondition(condition, table);
+        var text = ddl.deparser().triggerCondition(condition, table);
         return new StoredSqlWriter.Stored(text, condition, ddl.view());
     }
 

@@ -23,7 +23,6 @@ import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
@@ -126,7 +125,7 @@ public final class ViewDdl {
 
     private void define(RelationDraft draft, Query query) {
         var names = draft.columns.stream().map(Column::name).toList();
-        draft.definition = Deparser.forStorage(ddl.view()).query(query, names);
+        draft.definition = ddl.deparser().query(query, names);
         draft.refer(0, QueryReferences.of(query, ddl.view()));
     }
 

@@ -17,7 +17,6 @@ import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.dependency.DomainTextRewrite;
-import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -165,7 +164,7 @@ public final class DomainDdl {
         }
         var value = value(base.type(), base.typmod());
         var condition = new StoredSqlWriter(ddl).condition(written, value, DdlExpressionKind.CHECK);
-        var text = Deparser.forStorage(ddl.view()).expression(named(condition.expression()), null);
+        var text = ddl.deparser().expression(named(condition.expression()), null);
         var names = others.stream().map(Check::name).toList();
         var given = constraint.conname();
         if (given != null && names.contains(given)) {

@@ -58,7 +58,7 @@ final class FunctionRows implements Rows {
         var columns = new ArrayList<RowColumn>(count);
         for (int i = from; i < from + count; i++) {
             var type = execution.type(scan.types().get(i));
-            columns.add(new RowColumn(scan.columns().get(i), type, scan.typmods().get(i)));
+            columns.add(new RowColumn(scan.ownNames().get(i), type, scan.typmods().get(i)));
         }
         return columns;
     }

@@ -95,6 +95,7 @@ public sealed interface Plan {
             String alias,
             List<Expr> calls,
             List<Integer> widths,
+            List<String> ownNames,
             boolean hasOrdinality,
             List<String> columns,
             List<Integer> types,
