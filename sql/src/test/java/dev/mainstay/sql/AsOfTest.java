@@ -202,7 +202,7 @@ class AsOfTest {
         var then = createRows();
         var point = now();
         run("truncate t");
-        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0, 0);
         assertThat(ask("select count(*) from t" + then)).isEqualTo("3");
 
         while (transactions.deleteGarbage()) {}

@@ -111,7 +111,7 @@ class ChangesTest {
     }
 
     private void deleteDropped(long floor, long bytesMax) {
-        new RetainedRanges(transactions).release(floor, bytesMax);
+        new RetainedRanges(transactions).release(floor, 0, bytesMax);
         while (transactions.deleteGarbage()) {}
     }
 

@@ -136,7 +136,7 @@ class DatabasesTest {
         assertThat(ask(a, "table v")).isEqualTo("5|");
         leave(a);
         ask(postgres, "drop database a");
-        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0, 0);
         while (transactions.deleteGarbage()) {}
 
         assertThat(ask(b, "table v")).isEqualTo("51|160000");
@@ -209,7 +209,7 @@ class DatabasesTest {
         ask(missed, "revoke all on schema public from public");
 
         ask(postgres, "drop database a");
-        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0, 0);
         while (transactions.deleteGarbage()) {}
 
         assertThat(storedKeys('c') + storedKeys('t')).isZero();

@@ -58,7 +58,7 @@ class LargeValuesTest {
 
     /// Returns the keys of the stored chunks, after the leader has deleted its garbage.
     private List<String> chunks() {
-        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0);
+        new RetainedRanges(transactions).release(Long.MAX_VALUE, 0, 0);
         while (transactions.deleteGarbage()) {}
         var keys = new ArrayList<String>();
         try (var view = replica.open();

@@ -108,6 +108,13 @@ public enum Feature {
 
     /// Stored SQL gives the field names of a whole row whose columns need other aliases.
     FIELD_NAMES(4, "field names in a stored query"),
+
+    /// A transaction stores its changes in their order for logical decoding, and a large commit
+    /// advances the LSN by its size.
+    CHANGE_LOGS(4, "pg_logical_emit_message"),
+
+    /// The transaction ids that SQL shows rise across the cluster, and running ones are stored.
+    TRANSACTION_SNAPSHOTS(4, "pg_current_snapshot"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -238,7 +238,8 @@ public final class GroupGateway implements Gateway {
                 deadline,
                 outcome -> {
                     if (outcome instanceof Outcome.Applied(_, _, var result)
-                            && result.verdict() instanceof Verdict.Started(int number, _)) {
+                            && result.verdict() instanceof Verdict.Started(int number, _)
+                            && number != TxnId.REVISION_INCARNATION) {
                         ids.setIncarnation(number);
                     } else if (!scheduler.isStopping()) {
                         // Retry after a pause: a full disk, for example, refuses at once.

@@ -15,6 +15,8 @@ import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.change.ChangeLogFloor;
+import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -60,6 +62,7 @@ final class SqlUpkeep implements AutoCloseable {
     private final IndexUpgrade indexUpgrade;
     private final SubscriptionLauncher subscriptions;
     private final RetainedRanges retained;
+    private final ChangeLogFloor logFloor;
     private boolean isCatalogChecked;
 
     SqlUpkeep(
@@ -78,6 +81,7 @@ final class SqlUpkeep implements AutoCloseable {
         transactions.setOldestStatement(
                 () -> OpenSnapshots.ofCluster(sessions, cluster).oldestStatementNanos());
         retained = new RetainedRanges(transactions);
+        logFloor = new ChangeLogFloor(transactions.store());
         subscriptions = new SubscriptionLauncher(sessions, transactions, cluster::id);
         indexUpgrade = new IndexUpgrade(transactions, sessions);
     }
@@ -93,6 +97,8 @@ final class SqlUpkeep implements AutoCloseable {
         jobs.everywhere("analyze tables", this::analyzeTables).every(this::naptime).mayRunLong();
         jobs.onLeader("record events", withSql(() -> eventLog.recordChanges(settings())));
         jobs.onLeader("limit slots", withSql(this::limitSlots));
+        var changeLogs = new ChangeLogSwitch(transactions, sessions::currentCatalog);
+        jobs.onLeader("switch change logs", changeLogs::runUpkeep).mayRunLong();
         jobs.onLeader("limit history", withSql(this::publishHistoryLimits));
         jobs.onLeader("delete dropped data", withSql(this::deleteDroppedData));
         jobs.onLeader("repair catalog", this::repairCatalog).mayRunLong();
@@ -215,7 +221,7 @@ final class SqlUpkeep implements AutoCloseable {
             var limits = gateway.limitDroppedRows(retained.bytes());
             // Dropped rows take no more of the disk than they leave free.
             long room = Math.max(0, transactions.tempDirectory().spareBytes());
-            retained.release(limits.floor(), Math.min(limits.bytes(), room));
+            retained.release(limits.floor(), logFloor.get(), Math.min(limits.bytes(), room));
         }
         var end = Deadline.in(CLEANUP_MAX);
         long piece = System.nanoTime();

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -208,6 +209,11 @@ public final class CatalogEditor {
             transaction.delete(stored(key));
         } else {
             transaction.put(stored(key), value);
+        }
+        if (key.bytes()[1] != CatalogPrefix.STATISTICS) {
+            transaction
+                    .changeLog()
+                    .define(new ChangeRecord.Definition(Key.wrap(stored(key)), value));
         }
         transaction.put(CatalogKeys.EPOCH.bytes(), session.touch(transaction, key));
         view =

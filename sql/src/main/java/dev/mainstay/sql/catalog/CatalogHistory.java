@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -7,8 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Loads the catalog of an earlier revision, with the search path of a new session, and caches the
 /// last few. Thread-safe.
@@ -94,6 +97,23 @@ public final class CatalogHistory {
     public static CatalogView withSearchPathOf(CatalogView other, CatalogView catalog) {
         return ((CatalogSnapshot) catalog)
                 .withSearchPath(other.searchPath(), BuiltInObjects.PUBLIC);
+    }
+
+    /// Returns a catalog after some writes, with the same search path.
+    ///
+    /// @param writes the values by their stored keys; null for a deleted key
+    public static CatalogView withWrites(CatalogView catalog, Map<Key, byte @Nullable []> writes) {
+        var objects = new HashMap<Key, @Nullable CatalogObject>();
+        writes.forEach((stored, value) -> {
+            var key = Objects.requireNonNull(CatalogKeys.inDatabase(catalog.databaseOid(), stored));
+            objects.put(
+                    key,
+                    CatalogStore.decode(key, value == null ? null : new StoredValue(value, 0, 0)));
+        });
+        return withSearchPathOf(
+                catalog,
+                ((CatalogSnapshot) catalog)
+                        .with(objects.keySet(), objects::get, SessionCatalog.newEpoch()));
     }
 
     private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {

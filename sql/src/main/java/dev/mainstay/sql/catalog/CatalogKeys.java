@@ -99,6 +99,14 @@ public final class CatalogKeys {
         return isShared(stored) ? stored : DatabaseKeys.original(database, stored);
     }
 
+    /// Returns whether a stored key is that of an object which a database sees, and no statistics.
+    public static boolean isDefinitionIn(int database, Key stored) {
+        return Keyspace.isDefinition(stored.bytes())
+                && !stored.equals(EPOCH)
+                && DatabaseKeys.kind(stored.bytes()) != CatalogPrefix.STATISTICS
+                && inDatabase(database, stored) != null;
+    }
+
     /// Returns ranges of the store that hold all objects of a database, and few others.
     static List<KeyRange> ranges(int database) {
         var others = object(CatalogPrefix.IN_DATABASE);

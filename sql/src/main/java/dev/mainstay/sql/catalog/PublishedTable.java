@@ -37,6 +37,7 @@ public record PublishedTable(
                 publications.stream()
                         .map(name -> Publication.require(catalog, name))
                         .filter(publication -> publication.covers(catalog, table))
+                        .filter(publication -> publication.isViaRoot() || !table.isPartitioned())
                         .toList();
         if (covering.isEmpty()) {
             return null;

@@ -44,6 +44,11 @@ public final class HistoryReader {
 
         boolean take(ReadView view, ChangeSet part, KeyChange touched, long bytesMax);
 
+        /// Returns whether the visitor needs any of a large transaction's intents from a key on.
+        default boolean wantsIntentsFrom(Key key) {
+            return true;
+        }
+
         /// Ends the transaction, after its last key.
         default boolean finish(ReadView view, long bytesMax) {
             return true;
@@ -137,9 +142,11 @@ public final class HistoryReader {
 
     private boolean takeIntents(Visitor visitor, ReadView view, ChangeSet part) {
         var history = view.history();
-        for (var some = history.intentChanges(part.revision(), nextIntent);
-                !some.isEmpty();
-                some = history.intentChanges(part.revision(), nextIntent)) {
+        while (visitor.wantsIntentsFrom(nextIntent)) {
+            var some = history.intentChanges(part.revision(), nextIntent);
+            if (some.isEmpty()) {
+                break;
+            }
             for (var touched : some) {
                 boolean isChange = touched.isPut() || touched.previous() > 0;
                 if (isChange && !take(visitor, view, part, touched)) {

@@ -9,15 +9,16 @@ import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// A note for logical decoding that says why a transaction has given a table a new storage number.
-/// The descriptors alone do not tell a TRUNCATE, which subscribers must repeat, from a rewrite,
-/// which they must not see.
+/// A note for the decoding of net changes that says why a transaction has given a table a new
+/// storage number. The descriptors alone do not tell a TRUNCATE, which subscribers must repeat,
+/// from a rewrite, which they must not see.
 ///
 /// The note's key is [BeforeImages#prefix] of the new number. The note and the images are discarded
 /// like the rows of a dropped table.
@@ -86,18 +87,21 @@ public record StorageChange(
         }
     }
 
-    /// Returns whether the database has a logical slot, or a publication, for which a slot may be
-    /// created before the transaction ends.
+    /// Until the cluster knows change logs, a new slot waits for no transaction. So one may be
+    /// created for a publication before this transaction ends.
     private static boolean mayBeDecoded(Transaction transaction, CatalogView catalog) {
-        return !catalog.objects(CatalogPrefix.PUBLICATION).isEmpty()
-                || hasSlot(transaction, catalog);
+        return needsNetChanges(transaction)
+                || (!transaction.store().allows(Feature.CHANGE_LOGS)
+                        && !catalog.objects(CatalogPrefix.PUBLICATION).isEmpty());
     }
 
-    /// Returns whether the database has a logical slot.
-    public static boolean hasSlot(Transaction transaction, CatalogView catalog) {
+    /// Returns whether the transaction's database has a logical slot that cannot rely on change
+    /// logs yet, because of an upgrade.
+    public static boolean needsNetChanges(Transaction transaction) {
+        int database = transaction.databaseOid();
         try (var view = transaction.store().open()) {
-            return StoredSlot.all(view).stream()
-                    .anyMatch(slot -> slot.definition().database() == catalog.databaseOid());
+            return ChangeLogSwitch.completeSince(view, database) == Long.MAX_VALUE
+                    && ChangeLogSwitch.decodedDatabases(view).contains(database);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -7,12 +8,14 @@ import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,29 +26,42 @@ final class DecodedCatalog {
 
     private final Formats formats;
 
-    /// The tables by the storage numbers of their rows and of their unique indexes.
-    private final Map<Integer, Relation> owners = new HashMap<>();
+    /// The tables by the storage numbers of their rows and of their unique indexes; null until
+    /// [#owner] needs them.
+    private @Nullable Map<Integer, Relation> owners;
 
     private final Map<Integer, DecodedTable> tables = new HashMap<>();
 
     DecodedCatalog(CatalogView view, Formats formats) {
         this.view = view;
         this.formats = formats;
-        for (var relation : view.relations()) {
-            if (StorageChange.isDecoded(relation)) {
-                owners.put(relation.storage(), relation);
-                DecodedTable.uniqueStorages(relation)
-                        .forEach(storage -> owners.put(storage, relation));
-            }
-        }
+    }
+
+    /// See [CatalogHistory#withWrites].
+    DecodedCatalog with(Map<Key, byte @Nullable []> writes) {
+        return new DecodedCatalog(CatalogHistory.withWrites(view, writes), formats);
+    }
+
+    DecodedTable table(int oid) {
+        return tables.computeIfAbsent(
+                oid, _ -> version(Objects.requireNonNull(view.relation(oid)), this));
     }
 
     /// Returns the table whose rows or unique index entries have this storage number, or null.
     @Nullable DecodedTable owner(int storage) {
+        if (owners == null) {
+            owners = new HashMap<>();
+            for (var relation : view.relations()) {
+                if (StorageChange.isDecoded(relation)) {
+                    owners.put(relation.storage(), relation);
+                    for (int index : DecodedTable.uniqueStorages(relation)) {
+                        owners.put(index, relation);
+                    }
+                }
+            }
+        }
         var relation = owners.get(storage);
-        return relation == null
-                ? null
-                : tables.computeIfAbsent(relation.oid(), _ -> version(relation, this));
+        return relation == null ? null : table(relation.oid());
     }
 
     /// Returns a version of a table that existed only within a transaction.

@@ -1,21 +1,28 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.CatalogHistory;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.LsnText;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -29,7 +36,8 @@ public final class LogicalDecoder implements AutoCloseable {
 
     private static final Set<String> PLUGINS = Set.of("pgoutput", "test_decoding");
 
-    /// A transaction's keys spill beyond this size, even if `logical_decoding_work_mem` is higher.
+    /// What is collected for a transaction spills beyond this size, even if
+    /// `logical_decoding_work_mem` is higher.
     private static final long HEAP_BYTES_MAX = Thresholds.of(16 << 20, 600);
 
     /// A batch begins no further transaction after this time. Between batches the sender passes the
@@ -44,6 +52,10 @@ public final class LogicalDecoder implements AutoCloseable {
     private final CatalogView sessionCatalog;
     private final Formats formats;
     private final long heapLimit;
+    private final Key logKey;
+
+    /// See [ChangeLogSwitch#completeSince].
+    private long loggedSince;
 
     /// The catalog after the last transaction that was read; null until it is first needed.
     private @Nullable DecodedCatalog catalog;
@@ -69,6 +81,7 @@ public final class LogicalDecoder implements AutoCloseable {
     public LogicalDecoder(Source source, StoredSlot slot, long after, List<PluginOption> options) {
         this.source = source;
         this.slot = slot;
+        logKey = ChangeLogKeys.head(slot.definition().database());
         var env = source.env;
         sessionCatalog = env.catalog();
         formats = env.formats();
@@ -125,6 +138,7 @@ public final class LogicalDecoder implements AutoCloseable {
             if (!StoredSlot.find(view, slot.name()).isKept(view)) {
                 throw source.lost.get();
             }
+            loggedSince = ChangeLogSwitch.completeSince(view, databaseOid());
             long began = lsn();
             var deadline = Deadline.in(BATCH_TIME);
             boolean hasAll =
@@ -136,7 +150,7 @@ public final class LogicalDecoder implements AutoCloseable {
                                         first.lsn() > uptoLsn
                                                 || (count > 0 && count >= uptoMessages);
                                 boolean isLate = lsn() > began && deadline.hasPassed();
-                                return isAtEnd || isLate ? null : begin(first);
+                                return isAtEnd || isLate ? null : begin(view, first);
                             });
             isAtEnd |= hasAll;
         } catch (SqlException e) {
@@ -150,16 +164,41 @@ public final class LogicalDecoder implements AutoCloseable {
         return plugin.queue().drain();
     }
 
-    private TransactionDecoder begin(ChangeSet first) {
+    private TransactionDecoder begin(ReadView view, ChangeSet first) {
         if (!StoredSlot.changesOnlySlots(first)) {
             lastWriteLsn = first.lsn();
         }
-        open = new TransactionDecoder(this, plugin, first, heapLimit);
+        long revision = first.revision();
+        open =
+                revision > loggedSince || view.history().written(logKey, revision) != null
+                        ? new ChangeLogDecoder(this, plugin, first, heapLimit)
+                        : new NetChangeDecoder(this, plugin, first, heapLimit);
         return open;
     }
 
     int databaseOid() {
         return slot.definition().database();
+    }
+
+    Key logKey() {
+        return logKey;
+    }
+
+    /// Returns whether a stored key is that of a definition in the slot's own database.
+    boolean isOwnDefinition(Key key) {
+        return CatalogKeys.isDefinitionIn(databaseOid(), key)
+                && DatabaseKeys.original(databaseOid(), key) != null;
+    }
+
+    /// Returns the value that a transaction has written, or throws 72000.
+    static byte[] written(ReadView view, Key key, ChangeSet transaction) {
+        var version = view.history().written(key, transaction.revision());
+        if (version == null) {
+            throw new SqlException(
+                    SqlState.SNAPSHOT_TOO_OLD,
+                    "changes at " + LsnText.of(transaction.lsn()) + " are no longer kept");
+        }
+        return version.value();
     }
 
     /// Returns the catalog before the transaction that is being read.
@@ -175,6 +214,14 @@ public final class LogicalDecoder implements AutoCloseable {
         plugin.forgetTables();
         catalog = load(view, transaction.revision());
         return catalog;
+    }
+
+    /// Like [#catalogAfter], from the definitions that the transaction has written.
+    void advanceCatalog(Map<Key, byte @Nullable []> writes) {
+        if (catalog != null && !writes.isEmpty()) {
+            plugin.forgetTables();
+            catalog = catalog.with(writes);
+        }
     }
 
     private DecodedCatalog load(ReadView view, long revision) {

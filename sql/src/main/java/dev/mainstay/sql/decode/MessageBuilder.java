@@ -64,11 +64,11 @@ final class MessageBuilder {
         return counted(type.codec().encode(value, formats));
     }
 
-    private MessageBuilder counted(byte[] bytes) {
+    MessageBuilder counted(byte[] bytes) {
         return int32(bytes.length).bytes(bytes);
     }
 
-    private MessageBuilder bytes(byte[] bytes) {
+    MessageBuilder bytes(byte[] bytes) {
         if (bytes.length > TextSlices.SIZE) {
             return large(ByteSlices.of(bytes));
         }

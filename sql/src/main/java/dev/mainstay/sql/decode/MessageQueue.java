@@ -15,9 +15,9 @@ import java.util.function.Function;
 /// A transaction has one LSN, its end, which its COMMIT message gets. Consumers such as Debezium
 /// also resume at the LSN of a single change, and skip the messages up to the first one that has
 /// this LSN. So the other messages are numbered within the bytes of the transaction's command,
-/// above every position that was ever reported before the commit. If the numbers run out they begin
-/// again: a consumer may then get a change twice, where equal LSNs in a row would make it skip
-/// changes.
+/// above every position that was ever reported before the commit. A change log has room for all.
+/// Without one the numbers may run out, and then begin again: a consumer may then get a change
+/// twice, where equal LSNs in a row would make it skip changes.
 public final class MessageQueue {
 
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
@@ -67,17 +67,30 @@ public final class MessageQueue {
         return new MessageBuilder(encoder);
     }
 
-    void beginTransaction(ChangeSet commit) {
+    /// @param logBytes the length of the transaction's change log, or 0
+    void beginTransaction(ChangeSet commit, long logBytes) {
         long room = COMMAND_BYTES_MIN + (commit.hasIntents() ? INTENTS_BYTES_MIN : 0);
         for (var touched : commit.touched()) {
             room += touched.key().length();
         }
         endLsn = commit.lsn();
-        beginLsn = endLsn - room + 1;
+        beginLsn = endLsn - Math.max(room, logBytes) + 1;
         changeLsn = beginLsn + 1;
         commitMicros = commit.micros() - EPOCH_MICROS;
         int low = (int) (commit.id().low() ^ commit.id().high());
         xid = Integer.compareUnsigned(low, FIRST_XID) < 0 ? ~low : low;
+    }
+
+    /// Begins a message that belongs to no transaction. It has the LSN of its commit, and no xid.
+    void beginLoneMessage(ChangeSet commit) {
+        endLsn = commit.lsn();
+        changeLsn = endLsn;
+        xid = 0;
+    }
+
+    /// Returns the LSN of the next change.
+    long changeLsn() {
+        return changeLsn;
     }
 
     /// Returns the low 32 bits of the transaction's id.

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.txn.ChangeRecord;
 import java.util.List;
 
 /// Writes decoded transactions as messages into a [MessageQueue]. Belongs to one thread.
@@ -21,7 +22,11 @@ sealed interface OutputPlugin permits PgOutput, TestDecoding {
 
     void change(RowChange change);
 
+    /// @param tables all truncated tables, also partitioned ones and those that are not wanted
     void truncate(List<DecodedTable> tables, boolean isCascade, boolean restartsIdentity);
+
+    /// Sends a message. One that is not transactional comes outside any transaction.
+    void message(ChangeRecord.Message message);
 
     void commit();
 }

@@ -1,10 +1,7 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
-import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublishedTable;
 import dev.mainstay.sql.error.SqlErrors;
@@ -15,17 +12,16 @@ import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableRules;
 import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.sql.txn.ChangeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The output plugin `pgoutput`: PostgreSQL's logical replication messages, in protocol versions 1
@@ -49,6 +45,7 @@ final class PgOutput implements OutputPlugin {
 
     private List<String> publications = List.of();
     private boolean sendsBinaryValues;
+    private boolean sendsMessages;
     private boolean hasBegun;
 
     /// @param filters has no entry for an action that sends all rows
@@ -92,10 +89,7 @@ final class PgOutput implements OutputPlugin {
                 case "binary" -> sendsBinaryValues = option.isOn();
                 case "streaming" -> isStreaming = option.isOn();
                 case "two_phase" -> isTwoPhase = option.isOn();
-                // No transaction has messages, since pg_logical_emit_message is refused.
-                case "messages" -> {
-                    var _ = option.isOn();
-                }
+                case "messages" -> sendsMessages = option.isOn();
                 default ->
                         throw SqlErrors.internal("unrecognized pgoutput option: " + option.name());
             }
@@ -207,9 +201,7 @@ final class PgOutput implements OutputPlugin {
         hasBegun = false;
     }
 
-    /// Sends what must precede a change: BEGIN, and the table's description if the subscriber lacks
-    /// it.
-    private void prepare(DecodedTable table, Description description) {
+    private void sendBegin() {
         if (!hasBegun) {
             hasBegun = true;
             queue.addBegin(
@@ -219,6 +211,12 @@ final class PgOutput implements OutputPlugin {
                             .int64(queue.commitMicros())
                             .int32(queue.xid()));
         }
+    }
+
+    /// Sends what must precede a change: BEGIN, and the table's description if the subscriber lacks
+    /// it.
+    private void prepare(DecodedTable table, Description description) {
+        sendBegin();
         if (description.equals(described.put(description.oid, description))) {
             return;
         }
@@ -250,21 +248,23 @@ final class PgOutput implements OutputPlugin {
 
     @Override
     public void change(RowChange change) {
-        var table = change.table;
+        var table = change.table();
         var published = published(table).orElseThrow();
         var action =
-                change.isOfUpdate
-                        ? Action.UPDATE
-                        : change.kind == RowChange.Kind.INSERT ? Action.INSERT : Action.DELETE;
+                switch (change.action()) {
+                    case INSERT -> Action.INSERT;
+                    case UPDATE -> Action.UPDATE;
+                    case DELETE -> Action.DELETE;
+                };
         if (!published.actions.contains(action)) {
             return;
         }
         // An update that moves a row into the filter is an INSERT, and one that moves it out a
         // DELETE.
         boolean hadRow =
-                change.kind != RowChange.Kind.INSERT && published.passes(action, change::before);
+                change.kind() != RowChange.Kind.INSERT && published.passes(action, change::before);
         boolean hasRow =
-                change.kind != RowChange.Kind.DELETE && published.passes(action, change::after);
+                change.kind() != RowChange.Kind.DELETE && published.passes(action, change::after);
         if (!hasRow && (!hadRow || !table.hasIdentity())) {
             return;
         }
@@ -312,17 +312,16 @@ final class PgOutput implements OutputPlugin {
     @Override
     public void truncate(
             List<DecodedTable> truncated, boolean isCascade, boolean restartsIdentity) {
-        var all = truncated.stream().map(table -> table.relation.oid()).collect(Collectors.toSet());
-        var seen = new HashSet<Integer>();
         var oids = new ArrayList<Integer>();
         for (var table : truncated) {
-            var published = published(table).orElseThrow();
-            int oid = published.description.oid;
-            if (published.actions.contains(Action.TRUNCATE)
-                    && seen.add(oid)
-                    && (oid == table.relation.oid() || isWhole(table.catalog, oid, all))) {
+            var published = published(table).orElse(null);
+            // As in PostgreSQL, the subscriber of a partitioned table learns nothing of the
+            // TRUNCATE of a partition.
+            if (published != null
+                    && published.actions.contains(Action.TRUNCATE)
+                    && published.description.oid == table.relation.oid()) {
                 prepare(table, published.description);
-                oids.add(oid);
+                oids.add(table.relation.oid());
             }
         }
         if (!oids.isEmpty()) {
@@ -336,14 +335,21 @@ final class PgOutput implements OutputPlugin {
         }
     }
 
-    /// Returns whether all partitions of a table were truncated. As in PostgreSQL, the subscriber
-    /// of a partitioned table learns nothing of the TRUNCATE of only some.
-    private static boolean isWhole(CatalogView catalog, int partitioned, Set<Integer> truncated) {
-        return InheritanceTree.leaves(
-                        catalog, Objects.requireNonNull(catalog.relation(partitioned)))
-                .stream()
-                .filter(Publication::isPublishable)
-                .allMatch(leaf -> truncated.contains(leaf.oid()));
+    @Override
+    public void message(ChangeRecord.Message message) {
+        if (!sendsMessages) {
+            return;
+        }
+        if (message.isTransactional()) {
+            sendBegin();
+        }
+        queue.addChange(
+                queue.newMessage()
+                        .int8('M')
+                        .int8(message.isTransactional() ? 1 : 0)
+                        .int64(queue.changeLsn())
+                        .string(message.prefix())
+                        .counted(message.content()));
     }
 
     @Override

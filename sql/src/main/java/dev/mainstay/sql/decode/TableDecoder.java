@@ -2,7 +2,7 @@ package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.decode.ChangedKeys.Space;
-import dev.mainstay.sql.decode.TransactionDecoder.Step;
+import dev.mainstay.sql.decode.NetChangeDecoder.Step;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.EntryRecords;
@@ -273,7 +273,7 @@ final class TableDecoder {
                         var key = rows.key();
                         var record = rows.value();
                         plugin.change(
-                                new RowChange(
+                                new NetRowChange(
                                         table,
                                         RowChange.Kind.INSERT,
                                         false,
@@ -296,7 +296,7 @@ final class TableDecoder {
             byte @Nullable [] oldKey,
             byte @Nullable [] newKey) {
         plugin.change(
-                new RowChange(
+                new NetRowChange(
                         oldKey == null ? table : tableKeys.identified(),
                         kind,
                         oldKey != null && newKey != null,

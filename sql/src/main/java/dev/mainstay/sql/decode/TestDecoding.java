@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
@@ -121,34 +122,35 @@ final class TestDecoding implements OutputPlugin {
     public void change(RowChange change) {
         sendBegin();
         var message =
-                queue.newMessage().text("table " + name(change.table) + ": " + change.kind + ":");
-        if (change.kind == RowChange.Kind.DELETE) {
+                queue.newMessage()
+                        .text("table " + name(change.table()) + ": " + change.kind() + ":");
+        if (change.kind() == RowChange.Kind.DELETE) {
             queue.addChange(
-                    !change.table.hasIdentity()
+                    !change.table().hasIdentity()
                             ? message.text(" (no-tuple-data)")
                             : oldIdentity(message, change));
             return;
         }
-        boolean isUpdate = change.kind == RowChange.Kind.UPDATE;
+        boolean isUpdate = change.kind() == RowChange.Kind.UPDATE;
         if (isUpdate && change.needsOldIdentity()) {
             oldIdentity(message.text(" old-key:"), change).text(" new-tuple:");
         }
-        for (var field : fields(change.table)) {
+        for (var field : fields(change.table())) {
             message.text(field.label)
                     .text(
                             isUpdate && change.isUnchangedLargeValue(field.column)
                                     ? "unchanged-toast-datum"
-                                    : literal(change.table, field.column, change.after()));
+                                    : literal(change.table(), field.column, change.after()));
         }
         queue.addChange(message);
     }
 
     private MessageBuilder oldIdentity(MessageBuilder message, RowChange change) {
-        for (var field : fields(change.table)) {
-            if (change.table.isIdentity(field.column)
+        for (var field : fields(change.table())) {
+            if (change.table().isIdentity(field.column)
                     && change.before()[field.column.number() - 1] != null) {
                 message.text(field.label)
-                        .text(literal(change.table, field.column, change.before()));
+                        .text(literal(change.table(), field.column, change.before()));
             }
         }
         return message;
@@ -209,6 +211,20 @@ final class TestDecoding implements OutputPlugin {
                                         + names
                                         + ": TRUNCATE:"
                                         + (flags.isEmpty() ? " (no-flags)" : flags)));
+    }
+
+    @Override
+    public void message(ChangeRecord.Message message) {
+        if (message.isTransactional()) {
+            sendBegin();
+        }
+        var label =
+                "message: transactional: %d prefix: %s, sz: %d content:"
+                        .formatted(
+                                message.isTransactional() ? 1 : 0,
+                                message.prefix(),
+                                message.content().length);
+        queue.addChange(queue.newMessage().text(label).bytes(message.content()));
     }
 
     @Override

@@ -63,6 +63,9 @@ public interface ReplicationSlots {
     /// @param waits whether to wait until no other session uses the slot, instead of failing
     void drop(String name, boolean waits);
 
+    /// Sends a message to the logical slots of the session's database, and returns its LSN.
+    long emit(boolean isTransactional, String prefix, byte[] content);
+
     /// Returns the rows `(lsn, xid, data)` of a logical slot's changes.
     Iterator<@Nullable Object> changes(ChangeRequest request);
 }

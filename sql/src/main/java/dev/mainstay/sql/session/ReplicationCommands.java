@@ -13,6 +13,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.support.LsnText;
 import java.util.HashMap;
 import java.util.List;
@@ -124,16 +125,20 @@ public final class ReplicationCommands {
                         isLogical ? context.databaseOid : 0,
                         command.isTemporary(),
                         command.isTwoPhase());
-        var reader =
-                switch (isLogical ? command.snapshot() : ReplicationCommand.Snapshot.NOTHING) {
-                    case EXPORT -> beginExport();
-                    case USE -> takeSnapshot();
-                    case NOTHING -> null;
-                };
         long lsn =
-                reader == null
-                        ? context.slots.create(slot, isLogical || command.reservesWal())
-                        : context.slots.createAt(slot, reader.snapshots().view().position());
+                switch (isLogical ? command.snapshot() : ReplicationCommand.Snapshot.NOTHING) {
+                    case EXPORT -> {
+                        if (context.block.isOpen()) {
+                            throw misplaced("export", "must not be called inside a transaction");
+                        }
+                        yield context.slots.createAt(slot, this::beginExport);
+                    }
+                    case USE -> {
+                        checkCanTakeSnapshot();
+                        yield context.slots.createAt(slot, this::takeSnapshot);
+                    }
+                    case NOTHING -> context.slots.create(slot, isLogical || command.reservesWal());
+                };
         var exporting = exporter;
         sendRow(
                 List.of(
@@ -148,18 +153,14 @@ public final class ReplicationCommands {
         return "CREATE_REPLICATION_SLOT";
     }
 
-    private Transaction beginExport() {
-        if (context.block.isOpen()) {
-            throw misplaced("export", "must not be called inside a transaction");
-        }
+    private Position beginExport() {
         var transaction = context.node.transactions().begin(Isolation.REPEATABLE_READ, true, 0);
         exporter = transaction;
         transaction.beginStatement(true);
-        return transaction;
+        return transaction.snapshots().view().position();
     }
 
-    /// Gives the session's transaction its snapshot, by a strict read in any read mode.
-    private Transaction takeSnapshot() {
+    private void checkCanTakeSnapshot() {
         var block = context.block;
         if (!block.isOpen()) {
             throw misplaced("use", "must be called inside a transaction");
@@ -173,11 +174,15 @@ public final class ReplicationCommands {
         if (block.hasSavepoints()) {
             throw misplaced("use", "must not be called in a subtransaction");
         }
+    }
+
+    /// Gives the session's transaction its snapshot, by a strict read in any read mode.
+    private Position takeSnapshot() {
         var transaction = context.transaction();
         transaction.setRecency(Recency.STRICT);
         transaction.beginStatement(true);
         context.modes.markUsed();
-        return transaction;
+        return transaction.snapshots().view().position();
     }
 
     private static SqlException misplaced(String snapshot, String rule) {

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.change.ChangeLogSwitch;
+import dev.mainstay.sql.change.LogicalMessages;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.decode.LogicalDecoder;
@@ -9,6 +11,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.MemberRequest.SessionReport;
 import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.store.Recency;
@@ -136,20 +139,38 @@ public final class SessionSlots implements ReplicationSlots {
                     "cannot create logical replication slot in transaction that has performed"
                             + " writes");
         }
-        try (var view = transactions().store().open(Recency.STRICT)) {
-            return createAt(slot, keepsHistory ? view.position() : null);
-        }
+        return createAt(
+                slot,
+                () -> {
+                    try (var view = transactions().store().open(Recency.STRICT)) {
+                        return keepsHistory ? view.position() : null;
+                    }
+                });
     }
 
-    /// Creates a slot that has the transactions after a position.
-    long createAt(Definition slot, @Nullable Position start) {
+    /// Creates a slot that has the transactions after a position. For a logical slot, `start` is
+    /// called when all open writers of the database keep change logs.
+    long createAt(Definition slot, Supplier<@Nullable Position> start) {
+        long most = context.settings.number("max_replication_slots");
+        Supplier<Long> creation = () -> store().create(slot, start.get(), most);
+        var changeLogs = new ChangeLogSwitch(transactions(), context.node::currentCatalog);
         return add(
                 slot,
-                () ->
-                        store().create(
-                                        slot,
-                                        start,
-                                        context.settings.number("max_replication_slots")));
+                slot.plugin() == null
+                        ? creation
+                        : () -> changeLogs.whileOn(context.transaction(), creation));
+    }
+
+    @Override
+    public long emit(boolean isTransactional, String prefix, byte[] content) {
+        context.modes.checkNotStandby("pg_logical_emit_message()");
+        transactions().require(Feature.CHANGE_LOGS);
+        var message = new ChangeRecord.Message(isTransactional, prefix, content);
+        if (isTransactional) {
+            return LogicalMessages.add(context.transaction(), message);
+        }
+        context.attempt.forbid();
+        return LogicalMessages.commit(transactions(), context.databaseOid, message);
     }
 
     @Override

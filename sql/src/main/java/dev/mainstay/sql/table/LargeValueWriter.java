@@ -24,9 +24,11 @@ final class LargeValueWriter implements LargeValueSink {
     private final Transaction transaction;
     private final RowNumbers numbers;
     private final LastWrite lastWrite;
+    private final RowLogger log;
     private final int rowBytesMax;
 
-    LargeValueWriter(TableLayout layout, Execution execution, RowNumbers numbers) {
+    LargeValueWriter(TableLayout layout, Execution execution, RowNumbers numbers, RowLogger log) {
+        this.log = log;
         this.layout = layout;
         transaction = execution.transaction();
         lastWrite = LastWrite.of(execution);
@@ -109,9 +111,9 @@ final class LargeValueWriter implements LargeValueSink {
         for (int chunk = 0; chunk < reference.count(); chunk++) {
             Interrupts.check();
             int from = chunk * size;
-            transaction.put(
-                    reference.key(chunk),
-                    Arrays.copyOfRange(value, from, Math.min(from + size, value.length)));
+            var bytes = Arrays.copyOfRange(value, from, Math.min(from + size, value.length));
+            transaction.put(reference.key(chunk), bytes);
+            log.stored(reference.key(chunk), bytes);
         }
         return reference;
     }

@@ -25,20 +25,8 @@ final class RowDifferences implements AutoCloseable {
     private static final byte[] NOTHING = {};
 
     /// Keeps all values within their row.
-    private static final LargeValueSink INLINE =
-            new LargeValueSink() {
-                @Override
-                public int rowBytesMax() {
-                    return Integer.MAX_VALUE;
-                }
-
-                @Override
-                public LargeValue.Reference store(byte[] value) {
-                    throw new AssertionError("a value of " + value.length + " bytes");
-                }
-            };
-
     private final TableWriter writer;
+
     private final TableLayout layout;
     private final Transaction transaction;
     private final MessageDigest digest = MessageDigests.sha256();
@@ -63,13 +51,16 @@ final class RowDifferences implements AutoCloseable {
     }
 
     void addNew(@Nullable Object[] row) {
-        var encoded = layout.codec().encode(row, INLINE);
+        var encoded = layout.codec().encode(row, LargeValueSink.INLINE);
         all.add(sortKey(encoded, NEW), encoded);
     }
 
     void addStored(byte[] key, @Nullable Object[] row) {
         all.add(
-                sortKey(layout.codec().encode(LargeValue.resolve(row, _ -> true), INLINE), STORED),
+                sortKey(
+                        layout.codec()
+                                .encode(LargeValue.resolve(row, _ -> true), LargeValueSink.INLINE),
+                        STORED),
                 key);
     }
 

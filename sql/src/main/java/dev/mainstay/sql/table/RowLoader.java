@@ -25,6 +25,7 @@ final class RowLoader {
     /// Encodes an existing row during a table rewrite, without checking its keys, and passes its
     /// key and value to `store`.
     void addRewritten(@Nullable Object[] row, BiConsumer<byte[], byte[]> store) {
+        writer.log.stop();
         writer.completeRewritten(row);
         writer.encodeRewritten(row, store);
     }

@@ -31,6 +31,7 @@ public final class StorageTransfer {
         var source = tables.layout(from, execution);
         var foreignKeys = tables.foreignKeys(execution);
         var writer = foreignKeys.childWriter(to, false);
+        writer.log.stop();
         try (var rows = scan(from, transaction)) {
             while (rows.next()) {
                 execution.checkCancelled();

@@ -33,6 +33,7 @@ final class TableWriter {
     private final ForeignKeyChecks foreignKeys;
     private final KeyRechecks rechecks;
     private final LargeValueWriter largeValues;
+    final RowLogger log;
 
     /// Null if the table has no triggers.
     final @Nullable TableTriggers triggers;
@@ -65,7 +66,8 @@ final class TableWriter {
         transaction = execution.transaction();
         inserted = transaction.tables().insertedRows(layout.table().storage());
         violations = new ConstraintViolations(layout, execution);
-        largeValues = new LargeValueWriter(layout, execution, numbers);
+        log = new RowLogger(layout, execution);
+        largeValues = new LargeValueWriter(layout, execution, numbers, log);
         triggers = foreignKeys.triggers(layout);
         primary =
                 layout.primary() == null
@@ -230,7 +232,13 @@ final class TableWriter {
     void encodeRewritten(@Nullable Object[] row, BiConsumer<byte[], byte[]> store) {
         var key =
                 primary == null ? nextNumberedKey() : primary.uniqueKey(sink, primary.values(row));
-        store.accept(key, largeValues.encodeNew(key, row));
+        store.accept(key, encodeNew(key, row));
+    }
+
+    private byte[] encodeNew(byte[] key, @Nullable Object[] row) {
+        var encoded = largeValues.encodeNew(key, row);
+        log.inserted(encoded);
+        return encoded;
     }
 
     void countInserted(long rows) {
@@ -257,7 +265,7 @@ final class TableWriter {
             Objects.requireNonNull(primaryKeys).lock(values, key);
             transaction.moves().inserted(key);
         }
-        transaction.put(key, largeValues.encodeNew(key, row));
+        transaction.put(key, encodeNew(key, row));
         return key;
     }
 
@@ -308,7 +316,9 @@ final class TableWriter {
             }
         }
         @Nullable Object[] stored = largeValues.keepUnchanged(before, now);
-        transaction.put(newKey, largeValues.encode(newKey, stored));
+        var encoded = largeValues.encode(newKey, stored);
+        log.updated(before, stored, encoded);
+        transaction.put(newKey, encoded);
         for (var index : indexes) {
             index.update(key, before, newKey, now);
         }
@@ -334,6 +344,7 @@ final class TableWriter {
     void delete(byte[] key, @Nullable Object[] row, boolean isMoved) {
         transaction.keyLocks().lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
         counts.add(Kind.DELETED);
+        log.deleted(row);
         transaction.delete(key);
         if (isMoved) {
             transaction.moves().leftPartition(key);

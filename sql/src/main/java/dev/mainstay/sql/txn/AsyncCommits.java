@@ -98,7 +98,12 @@ final class AsyncCommits {
             }
         }
         long replaced = 0;
+        var log = ChangeLogKeys.head(transaction.databaseOid());
         for (var write : effects.writes()) {
+            // What the change log overwrites has come in one command, so an entry has room for it.
+            if (write.key().equals(log)) {
+                continue;
+            }
             if (!isRow(write.key())) {
                 return false;
             }

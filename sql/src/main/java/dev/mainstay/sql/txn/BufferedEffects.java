@@ -63,7 +63,8 @@ record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEf
     /// Returns the effects of the transaction with this id.
     ///
     /// @param isLarge whether the writes and expectations stay here instead of being copied
-    ReplicatedStore.Effects toEffects(long id, boolean isLarge, PrivateRanges privateRanges) {
+    ReplicatedStore.Effects toEffects(
+            TransactionId id, boolean isLarge, PrivateRanges privateRanges) {
         var writes = isLarge ? new ArrayList<Write>() : buffer.allWrites();
         var relied = new ArrayList<Expect>();
         if (!isLarge) {
@@ -71,8 +72,9 @@ record BufferedEffects(WriteBuffer buffer, ReadSet readSet) implements SpilledEf
         }
         var ranges = readSet.ranges.forCommit();
         privateRanges.finish(writes, relied, ranges);
+        id.finish(writes, relied);
         return new ReplicatedStore.Effects(
-                new TxnId(0, id),
+                new TxnId(0, id.get()),
                 ranges.isEmpty() ? 0 : readSet.ranges.since().revision(),
                 0,
                 writes,

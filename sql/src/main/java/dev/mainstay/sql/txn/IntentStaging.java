@@ -157,6 +157,10 @@ final class IntentStaging {
         }
         return switch (key.bytes()[1]) {
             case CatalogPrefix.EPOCH, CatalogPrefix.NOTIFICATIONS -> true;
+            case CatalogPrefix.CHANGE_LOG,
+                    CatalogPrefix.COMMIT_SIZE,
+                    CatalogPrefix.RUNNING_TRANSACTION ->
+                    true;
             case CatalogPrefix.MOVED_ROW -> false;
             default -> keptBytes + bytes <= KEPT_BYTES_MAX;
         };

@@ -81,7 +81,7 @@ public final class PrivateRanges {
     }
 
     /// Tells the leader that the load is running, and returns its id.
-    private long announce(OwnedLocks locks) {
+    long announce(OwnedLocks locks) {
         if (loadId == 0) {
             loadId = store.newId();
             ids.begin(loadId);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 
 /// The ranges of dropped, truncated and rewritten tables that readers of the past and replication
 /// slots may still need. A [DeadRanges#RETAINED] marker names each range, and the marker's revision
@@ -66,11 +67,18 @@ public final class RetainedRanges {
     /// Releases a batch of the ranges that were dropped at or before revision `floor`. Also
     /// releases ranges that exceed `bytesMax` by themselves, and then the oldest until the rest
     /// fits.
-    public void release(long floor, long bytesMax) {
+    ///
+    /// @param logFloor the revision up to which no slot needs the pieces of change logs
+    public void release(long floor, long logFloor, long bytesMax) {
+        Predicate<Range> isUnneeded =
+                range ->
+                        range.revision <= floor
+                                || (range.revision <= logFloor
+                                        && ChangeLogKeys.isPiece(DeadRanges.from(range.marker)));
         long begun = System.nanoTime();
         var released = new ArrayList<Range>();
-        for (var range : survey(bytesMax)) {
-            if (range.revision <= floor || bytes > bytesMax) {
+        for (var range : survey(isUnneeded, bytesMax)) {
+            if (isUnneeded.test(range) || bytes > bytesMax) {
                 released.add(range);
                 bytes -= range.bytes;
             }
@@ -83,9 +91,10 @@ public final class RetainedRanges {
     }
 
     /// Adds up the sizes of all ranges, and returns those that go first, in that order.
-    private List<Range> survey(long bytesMax) {
+    private List<Range> survey(Predicate<Range> isUnneeded, long bytesMax) {
         var order =
-                Comparator.<Range, Boolean>comparing(range -> range.bytes <= bytesMax)
+                Comparator.<Range, Boolean>comparing(
+                                range -> range.bytes <= bytesMax && !isUnneeded.test(range))
                         .thenComparingLong(Range::revision);
         var first = new PriorityQueue<>(order.reversed());
         var store = transactions.store();

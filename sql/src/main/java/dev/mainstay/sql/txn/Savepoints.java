@@ -24,6 +24,7 @@ public final class Savepoints {
             int privateRanges,
             DeferredChecks.State deferred,
             long moves,
+            ChangeLog.State changes,
             ReadSet.State relied,
             long locks,
             long largeObjects) {}
@@ -52,6 +53,7 @@ public final class Savepoints {
                         privateRanges.mark(),
                         deferred.mark(),
                         moves.mark(),
+                        transaction.changeLog().mark(),
                         readSet.mark(),
                         locks.mark(),
                         largeObjects.mark()));
@@ -71,6 +73,7 @@ public final class Savepoints {
         privateRanges.rollbackTo(mark.privateRanges);
         deferred.rollbackTo(mark.deferred);
         moves.rollbackTo(mark.moves);
+        transaction.changeLog().rollbackTo(mark.changes);
         largeObjects.rollbackTo(mark.largeObjects);
 
         if (transaction.isolation() != Isolation.SERIALIZABLE) {

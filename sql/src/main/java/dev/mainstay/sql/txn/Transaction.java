@@ -11,7 +11,9 @@ import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,7 @@ public final class Transaction {
     private final RowMoves moves;
     private final BeforeImages beforeImages = new BeforeImages(this);
 
+    private final ChangeLog changeLog = new ChangeLog(this);
     private final Savepoints savepoints;
 
     Transaction(
@@ -131,14 +134,24 @@ public final class Transaction {
         this.isReadOnly = isReadOnly;
     }
 
-    /// Returns the id that `pg_current_xact_id()` shows, and assigns it at first use.
+    /// Returns the id that `pg_current_xact_id()` shows. The first call assigns it, by a commit.
+    public long shownId() {
+        return number.show(() -> privateRanges.announce(locks));
+    }
+
+    /// Gives the transaction an id that no longer changes, and returns it.
     public long id() {
         return number.publish();
     }
 
+    /// Returns the id under which the transaction was proposed last, or 0.
+    public long number() {
+        return number.known();
+    }
+
     /// Whether the transaction has an id, or will get one because it has written.
     public boolean hasId() {
-        return number.known() != 0 || !buffer.isEmpty();
+        return number.known() != 0 || !buffer.isEmpty() || changeLog.hasChanges();
     }
 
     /// Begins a statement, and takes a snapshot if the isolation level calls for one.
@@ -271,11 +284,15 @@ public final class Transaction {
         write(key, null);
     }
 
-    private void write(byte[] key, byte @Nullable [] value) {
+    void checkWritable() {
         if (isReadOnly) {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
+    }
+
+    private void write(byte[] key, byte @Nullable [] value) {
+        checkWritable();
         beforeImages.save(key);
         written.add(key, value);
         if (privateRanges.append(key, value, command, snapshots.depth())) {
@@ -330,6 +347,10 @@ public final class Transaction {
 
     public BeforeImages beforeImages() {
         return beforeImages;
+    }
+
+    public ChangeLog changeLog() {
+        return changeLog;
     }
 
     public RowMoves moves() {
@@ -393,6 +414,9 @@ public final class Transaction {
             beginStatement(false);
             deferred.set(null, false);
         }
+        // SET TRANSACTION READ ONLY may follow the last write.
+        isReadOnly = false;
+        stateSize(Math.max(written.bytes, changeLog.store()));
         privateRanges.settle();
         if (buffer.isEmpty() && !privateRanges.hasSent()) {
             return null;
@@ -404,17 +428,37 @@ public final class Transaction {
         boolean isLarge =
                 (buffer.hasSpilled() || readSet.hasSpilled() || buffer.heapBytes() > heapLimit / 2)
                         && isUnlimited();
-        return new BufferedEffects(buffer, readSet).toEffects(number.get(), isLarge, privateRanges);
+        return new BufferedEffects(buffer, readSet).toEffects(number, isLarge, privateRanges);
+    }
+
+    /// Makes a large commit count at its size for the lag of replication slots, if there are any.
+    private void stateSize(long bytes) {
+        if (bytes >= ChangeLog.PIECE_BYTES
+                && (!buffer.isEmpty() || privateRanges.hasSent())
+                && store.allows(Feature.CHANGE_LOGS)
+                && (changeLog.hasChanges() || hasSlots())) {
+            put(Keyspace.COMMIT_SIZE.bytes(), new ByteSink(Long.BYTES).int64(bytes).toByteArray());
+        }
+    }
+
+    private boolean hasSlots() {
+        var from = Keyspace.SLOTS.from().bytes();
+        try (var view = store.open();
+                var slots = view.records(from, DeadRanges.after(from), false)) {
+            return slots.next();
+        }
     }
 
     /// Releases the locks, closes the snapshots and deletes the temporary files.
     void end() {
         locks.release();
+        number.end();
         privateRanges.end();
         snapshots.close();
         buffer.close();
         readSet.close();
         moves.close();
+        changeLog.close();
         deferred.close();
     }
 }

@@ -1,7 +1,14 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The id of one transaction, assigned when it is first needed. Not thread-safe.
 final class TransactionId {
@@ -14,6 +21,9 @@ final class TransactionId {
 
     /// Whether the client or the store may know the id.
     private boolean isPublished;
+
+    /// The key among the [RunningTransactions] that is still to be deleted, if any.
+    private @Nullable Key marker;
 
     TransactionId(ReplicatedStore store, LongConsumer begun) {
         this.store = store;
@@ -32,6 +42,34 @@ final class TransactionId {
     long publish() {
         isPublished = true;
         return get();
+    }
+
+    /// Like [#publish], for an id that snapshots must know: see [RunningTransactions].
+    ///
+    /// @param announcement tells the leader that the transaction runs, and returns a number for it
+    long show(LongSupplier announcement) {
+        if (number == 0 && store.allows(Feature.TRANSACTION_SNAPSHOTS)) {
+            marker = RunningTransactions.marker(announcement.getAsLong());
+            number = RunningTransactions.add(store, marker);
+            begun.accept(number);
+        }
+        return publish();
+    }
+
+    /// Makes the commit delete the marker. If the commit fails, the leader deletes it.
+    void finish(List<Write> writes, List<Expect> expects) {
+        if (marker != null) {
+            writes.add(new Write.Delete(marker));
+            expects.add(new Expect.Present(marker));
+            marker = null;
+        }
+    }
+
+    void end() {
+        if (marker != null) {
+            RunningTransactions.remove(store, marker);
+            marker = null;
+        }
     }
 
     /// Returns the id, or 0 if none is assigned.

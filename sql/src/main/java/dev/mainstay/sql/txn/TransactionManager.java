@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +119,9 @@ public final class TransactionManager {
         var transaction = begin(Isolation.READ_COMMITTED, false, 0);
         try {
             transaction.beginStatement(false);
-            DeadRanges.abandon(transaction, id -> !ids.isOpen(id) && !locks.isForeign(id));
+            LongPredicate isOver = id -> !ids.isOpen(id) && !locks.isForeign(id);
+            DeadRanges.abandon(transaction, isOver);
+            RunningTransactions.abandon(transaction, isOver);
             boolean hasMoreMoves = moves.deleteBatch(transaction);
             commit(transaction);
             attempts.forgetOld();

@@ -17,10 +17,12 @@ import dev.mainstay.statemachine.command.Verdict.Postponed;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.StoredIntent;
 import dev.mainstay.statemachine.mvcc.StoredIntent.Action;
 import dev.mainstay.statemachine.mvcc.StoredIntent.Guard;
 import dev.mainstay.statemachine.mvcc.Version;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
@@ -145,7 +147,12 @@ final class Commits {
     private static Verdict write(Commit commit, Draft draft) {
         for (var write : commit.writes()) {
             switch (write) {
-                case Write.Put(var key, var value) -> draft.put(key, value, 0);
+                case Write.Put(var key, var value) -> {
+                    draft.put(key, value, 0);
+                    if (key.equals(Keyspace.COMMIT_SIZE)) {
+                        draft.countAtLeast(ByteBuffer.wrap(value).getLong());
+                    }
+                }
                 case Write.Delete(var key) -> {
                     if (draft.get(key) != null) {
                         draft.delete(key);

@@ -404,6 +404,11 @@ final class Draft implements KvSpace {
         lsn += bytes;
     }
 
+    /// Has the current command advance the LSN by at least so many bytes in all.
+    void countAtLeast(long bytes) {
+        lsn = Math.max(lsn, begunAt + bytes);
+    }
+
     /// Records the revision at each megabyte of LSN that the command crossed, and moves the recent
     /// bound to the revision of 64 megabytes ago.
     void endCommand() {

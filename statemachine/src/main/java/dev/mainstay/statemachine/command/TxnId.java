@@ -9,6 +9,10 @@ public record TxnId(long high, long low) implements Comparable<TxnId> {
     /// Bits of `low` below the incarnation.
     public static final int COUNTER_BITS = 40;
 
+    /// The incarnation of the ids whose counter is a revision, which no node takes for itself.
+    /// These ids exceed those that earlier releases have shown, and still fit into a `double`.
+    public static final int REVISION_INCARNATION = 1 << 12;
+
     public boolean isNodeGenerated() {
         return high == 0;
     }

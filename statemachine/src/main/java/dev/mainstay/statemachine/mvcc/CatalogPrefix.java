@@ -38,6 +38,12 @@ public final class CatalogPrefix {
     /// A range of rows that an open transaction is storing ahead of its commit.
     public static final byte RANGE_BEING_LOADED = 'B';
 
+    /// The key of each database that holds the end of its last transaction's change log.
+    public static final byte CHANGE_LOG = 'C';
+
+    /// The notes that a database's writers keep change logs.
+    public static final byte CHANGE_LOG_SWITCH = 'D';
+
     /// The one key that every change of the catalog writes.
     public static final byte EPOCH = 'E';
 
@@ -65,11 +71,17 @@ public final class CatalogPrefix {
     /// The counter of row numbers of a table without a primary key.
     public static final byte ROW_NUMBER_COUNTER = 'R';
 
+    /// The one key by which a large commit states its size.
+    public static final byte COMMIT_SIZE = 'S';
+
     /// A note that a row has received another primary key.
     public static final byte MOVED_ROW = 'V';
 
     /// How far a subscription has come.
     public static final byte SUBSCRIPTION_STATE = 'W';
+
+    /// A running transaction that has shown its id.
+    public static final byte RUNNING_TRANSACTION = 'X';
 
     private CatalogPrefix() {}
 }

@@ -21,6 +21,10 @@ public final class Keyspace {
     /// Written with each change of the catalog.
     public static final Key CATALOG_EPOCH = Key.copyOf(CATALOG, CatalogPrefix.EPOCH);
 
+    /// A commit that writes this key advances the LSN by at least the value, a number of eight
+    /// bytes. So what was stored ahead of the commit counts for the lag of replication slots.
+    public static final Key COMMIT_SIZE = Key.copyOf(CATALOG, CatalogPrefix.COMMIT_SIZE);
+
     public static final KeyRange ALL_CATALOG =
             new KeyRange(Key.copyOf(CATALOG), Key.copyOf((byte) (CATALOG + 1)));
 

@@ -82,8 +82,8 @@ public final class PublicationDdl {
     }
 
     /// Throws 0A000 if a changed table returns to a publication that it has left in this
-    /// transaction. PostgreSQL does not publish the changes in between. Decoding goes by the
-    /// publications at the commit, and would send them.
+    /// transaction. PostgreSQL does not publish the changes in between. Without a change log,
+    /// decoding goes by the publications at the commit, and would send them.
     private void checkNoHiddenWrites(Publication publication) {
         var transaction = ddl.context.transaction();
         var original = ddl.editor.original();
@@ -96,7 +96,7 @@ public final class PublicationDdl {
                                 transaction.tables().isLockedForWriting(table.oid())
                                         || StorageChange.isTruncated(transaction, table))
                         .toList();
-        if (changed.isEmpty() || !StorageChange.hasSlot(transaction, original)) {
+        if (changed.isEmpty() || !StorageChange.needsNetChanges(transaction)) {
             return;
         }
         var committed = ddl.editor.newestCommitted();

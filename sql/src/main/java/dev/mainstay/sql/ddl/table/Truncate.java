@@ -4,6 +4,7 @@ import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -11,6 +12,7 @@ import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -81,7 +83,20 @@ public final class Truncate {
                 restart(table);
             }
         }
+        log(cause);
         tables.values().forEach(table -> fire(table, false));
+    }
+
+    private void log(StorageChange.Cause cause) {
+        var log = ddl.context.transaction().changeLog();
+        var oids =
+                tables.values().stream()
+                        .filter(Publication::isPublishable)
+                        .map(Relation::oid)
+                        .toList();
+        if (!oids.isEmpty() && log.isOn()) {
+            log.add(new ChangeRecord.Truncate(oids, cause.isCascade(), cause.restartsIdentity()));
+        }
     }
 
     private void fire(Relation table, boolean isBefore) {

@@ -10,11 +10,13 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.service.ReplicationSlots.Definition;
+import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -44,6 +46,8 @@ public final class SlotFunctions {
                 .rows("pg_logical_slot_peek_changes", changes(false, true))
                 .rows("pg_logical_slot_get_binary_changes", changes(true, false))
                 .rows("pg_logical_slot_peek_binary_changes", changes(true, true))
+                .many("pg_logical_emit_message_text", SlotFunctions::emit)
+                .many("pg_logical_emit_message_bytea", SlotFunctions::emit)
                 .two("pg_replication_slot_advance", SlotFunctions::advance)
                 .one("pg_drop_replication_slot", SlotFunctions::drop)
                 .rows("pg_get_replication_slots", (call, _) -> list(call));
@@ -165,6 +169,17 @@ public final class SlotFunctions {
             throw SqlErrors.internal("invalid target WAL LSN");
         }
         return answer(name, slots.advance(String.valueOf(name), int8(lsn)));
+    }
+
+    private static Object emit(CallSite call, @Nullable Object[] arguments) {
+        var content =
+                arguments[2] instanceof Bytes bytes
+                        ? bytes.bytes()
+                        : String.valueOf(arguments[2]).getBytes(StandardCharsets.UTF_8);
+        return call.env()
+                .session()
+                .slots()
+                .emit(bool(arguments[0]), String.valueOf(arguments[1]), content);
     }
 
     private static Object drop(CallSite call, @Nullable Object name) {

@@ -14,10 +14,14 @@ import dev.mainstay.sql.service.BackendSignals.Signal;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.NotificationChannels;
 import dev.mainstay.sql.setting.ServerVersion;
+import dev.mainstay.sql.txn.RunningTransactions;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgSnapshot;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +55,8 @@ public final class SessionFunctions {
                 .zero("pg_current_xact_id", SessionFunctions::transactionId)
                 .zero(
                         "pg_current_xact_id_if_assigned",
-                        call -> transaction(call).hasId() ? transaction(call).id() : null)
+                        call -> transaction(call).hasId() ? transaction(call).shownId() : null)
+                .zero("pg_current_snapshot", call -> snapshot(transaction(call)))
                 .one("pg_xact_status", (call, id) -> backend(call).transactionStatus(int8(id)))
                 .one("ha_outcome", (call, key) -> backend(call).outcome(of(key).toString()))
                 .zero("pg_postmaster_start_time", call -> backends(call).startMicros())
@@ -100,7 +105,19 @@ public final class SessionFunctions {
                     SqlState.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute pg_current_xact_id() during recovery");
         }
-        return transaction(call).id();
+        return transaction(call).shownId();
+    }
+
+    private static PgSnapshot snapshot(Transaction transaction) {
+        transaction.store().require(Feature.TRANSACTION_SNAPSHOTS);
+        var hidden = RunningTransactions.hiddenFrom(transaction);
+        var running = hidden.running();
+        long max = hidden.next();
+        // As in PostgreSQL, xmax follows an id that has ended.
+        while (running.remove(max - 1)) {
+            max--;
+        }
+        return new PgSnapshot(running.isEmpty() ? max : running.first(), max, List.copyOf(running));
     }
 
     private static Transaction transaction(CallSite call) {

@@ -1,0 +1,184 @@
+package dev.mainstay.sql.change;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Publication;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.ChangeLog;
+import dev.mainstay.sql.txn.ChangeLogKeys;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.RowLockMode;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Has the writers of a database keep a [ChangeLog] while the database has a logical slot.
+/// Thread-safe.
+///
+/// Switching on takes three steps: store [ChangeLogKeys#required], wait for the transactions that
+/// may have decided against a log, and store [ChangeLogKeys#complete]. A new slot begins after
+/// that.
+public final class ChangeLogSwitch {
+    /// How long the leader's periodic work waits for a writer, before it leaves the rest to its
+    /// next run.
+    private static final long UPKEEP_WAIT_MILLIS = 1_000;
+
+    private final TransactionManager transactions;
+    private final ReplicatedStore store;
+    private final IntFunction<CatalogView> catalogs;
+
+    /// @param catalogs returns this node's newest catalog of a database
+    public ChangeLogSwitch(TransactionManager transactions, IntFunction<CatalogView> catalogs) {
+        this.transactions = transactions;
+        this.catalogs = catalogs;
+        store = transactions.store();
+    }
+
+    /// Returns the revision after which each transaction that changes rows of a database has a log,
+    /// or `Long.MAX_VALUE` if there is none.
+    public static long completeSince(ReadView view, int database) {
+        var record = view.record(ChangeLogKeys.complete(database).bytes());
+        return record == null ? Long.MAX_VALUE : VersionRecords.modRevision(record);
+    }
+
+    /// Switches the logs of a transaction's database on, and keeps them on while `creation` creates
+    /// a slot. Until the cluster knows change logs, it only runs `creation`.
+    ///
+    /// @param waiter the transaction that waits for the database's writers
+    public <T> T whileOn(Transaction waiter, Supplier<T> creation) {
+        if (!store.allows(Feature.CHANGE_LOGS)) {
+            return creation.get();
+        }
+        var holder = transactions.begin(Isolation.READ_COMMITTED, false, 0);
+        try {
+            var key = ChangeLogKeys.required(waiter.databaseOid()).bytes();
+            holder.beginStatement(false);
+            holder.keyLocks().lock(key, RowLockMode.KEY_SHARE, LockWait.BLOCK);
+            switchOn(waiter);
+            T created = creation.get();
+            // Otherwise the leader may have switched the logs off meanwhile.
+            holder.locks().checkAtEnd();
+            return created;
+        } finally {
+            transactions.rollback(holder);
+        }
+    }
+
+    private void switchOn(Transaction waiter) {
+        int database = waiter.databaseOid();
+        try (var view = store.open(Recency.STRICT)) {
+            if (completeSince(view, database) != Long.MAX_VALUE) {
+                return;
+            }
+        }
+        var required = ChangeLogKeys.required(database);
+        putIfAbsent(required, List.of());
+        waiter.tables().awaitHolders(ChangeLog.NEW_TABLES, TableLockMode.AWAIT_WRITERS);
+        store.open(Recency.STRICT).close();
+        for (var table : catalogs.apply(database).relations()) {
+            if (Publication.isPublishable(table)) {
+                waiter.tables().awaitHolders(table.oid(), TableLockMode.AWAIT_WRITERS);
+            }
+        }
+        putIfAbsent(ChangeLogKeys.complete(database), List.of(new Expect.Present(required)));
+    }
+
+    private void putIfAbsent(Key key, List<Expect> others) {
+        var expects = new ArrayList<>(others);
+        expects.add(new Expect.Absent(key));
+        List<Write> writes = List.of(new Write.Put(key, new byte[0]));
+        var _ = store.commit(new ReplicatedStore.Effects(store.newId(), writes, expects));
+        try (var view = store.open(Recency.STRICT)) {
+            if (view.record(key.bytes()) == null) {
+                throw SqlErrors.serializationFailure(
+                        "could not start logical decoding because the leader has changed");
+            }
+        }
+    }
+
+    /// Switches the logs off where no slot needs them, and on for the slots that are older than
+    /// change logs. Called on the leader.
+    public void runUpkeep() {
+        if (!store.allows(Feature.CHANGE_LOGS)) {
+            return;
+        }
+        var unused = new HashSet<Integer>();
+        Set<Integer> incomplete;
+        try (var view = store.open();
+                var switches =
+                        view.records(
+                                ChangeLogKeys.SWITCHES.from().bytes(),
+                                Objects.requireNonNull(ChangeLogKeys.SWITCHES.to()).bytes(),
+                                false)) {
+            while (switches.next()) {
+                unused.add(ChangeLogKeys.database(switches.key()));
+            }
+            incomplete = decodedDatabases(view);
+            unused.removeAll(incomplete);
+            incomplete.removeIf(database -> completeSince(view, database) != Long.MAX_VALUE);
+        }
+        unused.forEach(this::switchOff);
+        incomplete.forEach(this::trySwitchOn);
+    }
+
+    static Set<Integer> decodedDatabases(ReadView view) {
+        return StoredSlot.all(view).stream()
+                .filter(slot -> slot.definition().plugin() != null && slot.isKept(view))
+                .map(slot -> slot.definition().database())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private void switchOff(int database) {
+        var required = ChangeLogKeys.required(database).bytes();
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
+        try {
+            transaction.beginStatement(false);
+            if (transaction.keyLocks().lock(required, RowLockMode.UPDATE, LockWait.NEVER)) {
+                transaction.beginStatement(true);
+                if (!decodedDatabases(transaction.snapshots().view()).contains(database)) {
+                    transaction.delete(required);
+                    transaction.delete(ChangeLogKeys.complete(database).bytes());
+                    transaction.delete(ChangeLogKeys.head(database).bytes());
+                }
+            }
+        } catch (RuntimeException e) {
+            transactions.rollback(transaction);
+            throw e;
+        }
+        transactions.commit(transaction);
+    }
+
+    private void trySwitchOn(int database) {
+        var session = transactions.newSession(0, database);
+        var waiter =
+                transactions.begin(Isolation.READ_COMMITTED, true, UPKEEP_WAIT_MILLIS, session);
+        try {
+            waiter.beginStatement(false);
+            switchOn(waiter);
+        } catch (SqlException e) {
+            if (e.state() != SqlState.LOCK_NOT_AVAILABLE) {
+                throw e;
+            }
+        } finally {
+            transactions.rollback(waiter);
+        }
+    }
+}

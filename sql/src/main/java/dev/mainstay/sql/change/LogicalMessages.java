@@ -1,0 +1,47 @@
+package dev.mainstay.sql.change;
+
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.txn.ChangeRecord;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.TransactionManager;
+
+/// Stores the messages of `pg_logical_emit_message` in change logs.
+public final class LogicalMessages {
+
+    private LogicalMessages() {}
+
+    /// Adds a message to a transaction. Returns an LSN that the transaction's commit will follow.
+    public static long add(Transaction transaction, ChangeRecord.Message message) {
+        if (!transaction.changeLog().emit(message) && StorageChange.needsNetChanges(transaction)) {
+            throw SqlErrors.serializationFailure(
+                    "cannot emit a message in a transaction that began during the upgrade");
+        }
+        return transaction.store().lsn();
+    }
+
+    /// Commits a message by itself, and returns its LSN.
+    public static long commit(
+            TransactionManager transactions, int database, ChangeRecord.Message message) {
+        var session = transactions.newSession(0, database);
+        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0, session);
+        long before;
+        try {
+            transaction.beginStatement(false);
+            before = add(transaction, message);
+        } catch (RuntimeException e) {
+            transactions.rollback(transaction);
+            throw e;
+        }
+        transactions.commit(transaction);
+        try (var view = transactions.store().open();
+                var commits = view.history().after(before)) {
+            for (var one = commits.nextPart(); one != null; one = commits.nextPart()) {
+                if (one.id().high() == 0 && one.id().low() == transaction.number()) {
+                    return one.lsn();
+                }
+            }
+            return view.position().lsn();
+        }
+    }
+}
