@@ -64,6 +64,7 @@ tests:
       - {series: 'mainstay_certificate_expiry_timestamp_seconds{job="mainstay", instance="a"}', values: 86400x30}
       - {series: 'mainstay_slot_lag_bytes{job="mainstay", instance="a", slot="slow"}', values: 2000000000x30}
       - {series: 'mainstay_slot_lost{job="mainstay", instance="a", slot="gone"}', values: 1x30}
+      - {series: 'mainstay_slot_failing{job="mainstay", instance="a", slot="stuck"}', values: 1x30}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -74,4 +75,5 @@ tests:
           - {labels: '{alertname="MainstayServerErrors"}', value: 1}
           - {labels: '{alertname="MainstayCertificateExpires"}', value: 1}
           - {labels: '{alertname="MainstaySlotBehind"}', value: 1}
+          - {labels: '{alertname="MainstaySlotFailing"}', value: 1}
           - {labels: '{alertname="MainstaySlotLost"}', value: 1}

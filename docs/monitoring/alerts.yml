@@ -148,6 +148,13 @@ groups:
         annotations:
           summary: "The slot {{ $labels.slot }} is {{ $value | humanize }}B behind"
           description: "Every node keeps these changes. Start the consumer, or drop the slot."
+      - alert: MainstaySlotFailing
+        expr: max by (job, slot) (mainstay_slot_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The slot {{ $labels.slot }} is failing"
+          description: "Its consumer gets no further changes. The column detail of ha.health says why."
       - alert: MainstaySlotLost
         expr: max by (job, slot) (mainstay_slot_lost) == 1
         labels: {severity: critical}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.SlotStore;
+import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
@@ -15,6 +16,7 @@ import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.support.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,7 +171,7 @@ class DecodingTest {
         run("select pg_create_logical_replication_slot('o', 'pgoutput')");
         run(
                 "insert into t values (2, repeat('new', 9000)); update t set id = id + 9; delete"
-                    + " from t");
+                        + " from t");
         assertThat(
                         run(
                                 "select right(encode(data, 'escape'), 3), length(data) / 9000 from"
@@ -202,12 +204,39 @@ class DecodingTest {
     }
 
     @Test
+    void aSlotThatCannotBeDecoded_isAProblem_untilItAdvances() {
+        run("select pg_create_logical_replication_slot('o', 'pgoutput')");
+        run("insert into t values (1)");
+        run("create publication p for table t");
+        var read =
+                "select from pg_logical_slot_get_binary_changes('o', null, null, 'proto_version',"
+                        + " '1', 'publication_names', 'p')";
+        assertThat(client.ask(session, read)).startsWith("! 42704");
+        assertThat(problems())
+                .containsExactly(
+                        "replication slot \"o\" cannot be decoded: publication \"p\" does not"
+                            + " exist");
+        run("select pg_replication_slot_advance('o', ha.snapshot_lsn())");
+        assertThat(problems()).isEmpty();
+    }
+
+    private List<String> problems() {
+        try (var view = replica.open()) {
+            return StoredSlot.all(view).stream()
+                    .map(slot -> slot.problem(view))
+                    .filter(Objects::nonNull)
+                    .toList();
+        }
+    }
+
+    @Test
     void aLostSlot_isAnError() {
         run("insert into t values (1)");
         assertThat(new SlotStore(transactions).limit(0, 0)).containsExactly("s");
 
         assertThat(client.ask(session, "select * from " + CHANGES))
                 .isEqualTo("! 55000 can no longer get changes from replication slot \"s\"\n");
+        assertThat(problems()).containsExactly("replication slot \"s\" is lost");
     }
 
     @Test

@@ -1,8 +1,7 @@
 package dev.mainstay.jepsen.compat;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.debezium.engine.ChangeEvent;
 import io.debezium.engine.DebeziumEngine;
 import io.debezium.engine.format.Json;
 import java.io.IOException;
@@ -11,21 +10,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Debezium's embedded engine, which rebuilds pgbench's tables. An engine knows one host, so
+/// Debezium's embedded engine on the publication `everything`. An engine knows one host, so
 /// whenever it fails another one starts at the next node, from the stored offsets.
 final class DebeziumConsumer implements AutoCloseable {
 
     static final String SLOT = "debezium";
 
-    private final RebuiltTables tables;
+    private final Consumer<JsonElement> values;
+    private final String moreProperties;
     private final List<Integer> ports;
     private final Path offsets;
     private final Thread thread;
-    private final AtomicLong failingId = new AtomicLong();
 
     /// Volatile, like the next: written by the supervising thread.
     private volatile @Nullable DebeziumEngine<?> engine;
@@ -35,8 +34,15 @@ final class DebeziumConsumer implements AutoCloseable {
     /// Volatile: written by the test's thread.
     private volatile boolean isClosed;
 
-    DebeziumConsumer(RebuiltTables tables, List<Integer> ports, Path offsets) {
-        this.tables = tables;
+    /// @param values gets the value of each event. If it throws, the engine fails
+    /// @param moreProperties lines of `name=value`
+    DebeziumConsumer(
+            Consumer<JsonElement> values,
+            String moreProperties,
+            List<Integer> ports,
+            Path offsets) {
+        this.values = values;
+        this.moreProperties = moreProperties;
         this.ports = ports;
         this.offsets = offsets;
         thread = Thread.ofPlatform().daemon().name("debezium").unstarted(this::supervise);
@@ -44,11 +50,6 @@ final class DebeziumConsumer implements AutoCloseable {
 
     void start() {
         thread.start();
-    }
-
-    /// Makes the engine fail once, when it delivers the history row with this id.
-    void failAt(long id) {
-        failingId.set(id);
     }
 
     /// Returns why the last engine ended.
@@ -64,7 +65,8 @@ final class DebeziumConsumer implements AutoCloseable {
                             .using(
                                     (DebeziumEngine.CompletionCallback)
                                             (_, message, _) -> lastEnd = message)
-                            .notifying(this::apply)
+                            .notifying(
+                                    event -> values.accept(JsonParser.parseString(event.value())))
                             .build();
             engine = next;
             next.run();
@@ -101,21 +103,11 @@ final class DebeziumConsumer implements AutoCloseable {
         value.converter.schemas.enable=false
         """
                 .formatted(port, SLOT, offsets)
+                .concat(moreProperties)
                 .lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> properties.setProperty(pair[0], pair[1]));
         return properties;
-    }
-
-    private void apply(ChangeEvent<String, String> event) {
-        var change = JsonParser.parseString(event.value()).getAsJsonObject();
-        var table = change.getAsJsonObject("source").get("table").getAsString();
-        boolean isDelete = change.get("op").getAsString().equals("d");
-        JsonObject row = change.getAsJsonObject(isDelete ? "before" : "after");
-        if (row.has("id") && failingId.compareAndSet(row.get("id").getAsLong(), 0)) {
-            throw new IllegalStateException("the consumer fails on purpose");
-        }
-        tables.apply(table, isDelete, column -> row.get(column).getAsLong());
     }
 
     @Override

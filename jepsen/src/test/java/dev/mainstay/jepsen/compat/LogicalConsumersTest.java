@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
@@ -15,10 +16,14 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,32 @@ class LogicalConsumersTest {
     private static final int MARKER_ROWS = 50;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+    /// Each transaction numbers three events, stores them under random keys, and deletes them.
+    private static final String OUTBOX =
+            """
+            create table counter as select 0::bigint as n;
+            create table outbox (
+              id uuid primary key default gen_random_uuid(), aggregatetype text default 'order',
+              aggregateid text default '1', type text default 'changed', payload text);
+            create publication everything for table outbox;
+            create function emit() returns void language plpgsql as '
+              declare number bigint;
+              begin
+                for i in 1..3 loop
+                  update counter set n = n + 1 returning n into number;
+                  insert into outbox (payload) values (number);
+                end loop;
+                delete from outbox;
+              end'
+            """;
+
+    private static final String OUTBOX_ROUTER =
+            """
+            snapshot.mode=no_data
+            transforms=outbox
+            transforms.outbox.type=io.debezium.transforms.outbox.EventRouter
+            """;
+
     /// The lowest id of the history rows that mark points in the stream. pgbench's are positive.
     private long marker;
 
@@ -43,6 +74,9 @@ class LogicalConsumersTest {
     private final RebuiltTables ofDebezium = new RebuiltTables();
     private final RebuiltTables ofRecvlogical = new RebuiltTables();
     private List<Integer> ports = List.of();
+
+    /// Debezium fails once when it delivers the history row with this id.
+    private final AtomicLong failingId = new AtomicLong();
 
     /// How much of the output of `pg_recvlogical` has been applied.
     private long replayedBytes;
@@ -76,7 +110,7 @@ class LogicalConsumersTest {
                     "-f",
                     received.toString());
             try (var debezium =
-                    new DebeziumConsumer(ofDebezium, ports, folder.resolve("offsets"))) {
+                    new DebeziumConsumer(this::apply, "", ports, folder.resolve("offsets"))) {
                 debezium.start();
                 runLoad(cluster, subscriber, debezium, received);
             }
@@ -86,6 +120,63 @@ class LogicalConsumersTest {
             assertSame("pg_recvlogical", ofRecvlogical.lines(), expected);
             System.out.printf("%d kills, %d rows%n", KILLS, expected.size());
         }
+    }
+
+    private void apply(JsonElement value) {
+        var change = value.getAsJsonObject();
+        var table = change.getAsJsonObject("source").get("table").getAsString();
+        boolean isDelete = change.get("op").getAsString().equals("d");
+        var row = change.getAsJsonObject(isDelete ? "before" : "after");
+        if (row.has("id") && failingId.compareAndSet(row.get("id").getAsLong(), 0)) {
+            throw new IllegalStateException("the consumer fails on purpose");
+        }
+        ofDebezium.apply(table, isDelete, column -> row.get(column).getAsLong());
+    }
+
+    @Test
+    void theOutboxRouter_getsEveryEventInOrder_throughTenLeaderKills(@TempDir Path folder)
+            throws Exception {
+        var script = Files.writeString(folder.resolve("emit.sql"), "select emit();");
+        // The first arrival of each event: Debezium may repeat some after a restart.
+        var events = Collections.synchronizedSet(new LinkedHashSet<Long>());
+        try (var cluster = MainstayCluster.startCalm(3)) {
+            ports = IntStream.range(0, cluster.size()).mapToObj(cluster::sqlPort).toList();
+            rows(ports, OUTBOX);
+            rows(ports, "select pg_create_logical_replication_slot('debezium', 'pgoutput')");
+            try (var debezium =
+                    new DebeziumConsumer(
+                            value -> events.add(value.getAsLong()),
+                            OUTBOX_ROUTER,
+                            ports,
+                            folder.resolve("offsets"))) {
+                debezium.start();
+                for (int kill = 0; kill < 10; kill++) {
+                    var conninfo = conninfo(ports, "read-write");
+                    var load = start("pgbench", "-nc2", "-R100", "-T3600", "-f" + script, conninfo);
+                    long wanted = lastEvent() + 100;
+                    Await.until(
+                            "new events arrive",
+                            PATIENCE,
+                            () -> events.size() >= wanted,
+                            debezium::lastEnd);
+                    killLeader(cluster);
+                    load.destroyForcibly().waitFor();
+                }
+                rows(ports, "select emit()");
+                long last = lastEvent();
+                Await.until(
+                        "the last event arrives",
+                        PATIENCE,
+                        () -> events.contains(last),
+                        debezium::lastEnd);
+                assertThat(List.copyOf(events))
+                        .isEqualTo(LongStream.rangeClosed(1, last).boxed().toList());
+            }
+        }
+    }
+
+    private long lastEvent() {
+        return Long.parseLong(rows(ports, "table counter").getFirst());
     }
 
     /// Runs pgbench through all kills, and returns when the consumers have caught up.
@@ -174,7 +265,7 @@ class LogicalConsumersTest {
             List<Integer> subscriber, DebeziumConsumer debezium, Path received) {
         if (marker != 0) {
             // Debezium has left its snapshot behind, and must resume within the next transaction.
-            debezium.failAt(marker - MARKER_ROWS / 2);
+            failingId.set(marker - MARKER_ROWS / 2);
         }
         marker -= MARKER_ROWS;
         long id = marker + MARKER_ROWS - 1;

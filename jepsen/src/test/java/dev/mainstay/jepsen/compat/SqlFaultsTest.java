@@ -108,7 +108,7 @@ class SqlFaultsTest {
         assertThat(acknowledged).isNotEmpty();
         arena.kill(old);
         write("insert into tail values (0) on conflict do nothing");
-        // Only in the new term, because a healed link delivers the entries that it has held back.
+        // The links heal only in the new term, because they then deliver what they have held back.
         arena.links().orElseThrow().heal();
 
         arena.start(old);

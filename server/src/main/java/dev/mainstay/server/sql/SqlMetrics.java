@@ -108,6 +108,11 @@ record SqlMetrics(
                 "1 if the changes that a replication slot needs are gone.",
                 "slot",
                 () -> ofSlots((slot, view) -> slot.lsn() != 0 && !slot.isKept(view) ? 1 : 0));
+        metrics.gauges(
+                "slot_failing",
+                "1 if a replication slot cannot be decoded, or its consumer keeps failing.",
+                "slot",
+                () -> ofSlots((slot, _) -> slot.failures().isFailing() ? 1 : 0));
     }
 
     /// Reads this node's own state, because a scrape must also work without a majority.

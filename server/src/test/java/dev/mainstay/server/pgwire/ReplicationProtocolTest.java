@@ -167,6 +167,24 @@ class ReplicationProtocolTest {
     }
 
     @Test
+    void aConsumerThatKeepsLeavingWithoutConfirming_makesItsSlotAProblem() throws Exception {
+        ask(sender, "CREATE_REPLICATION_SLOT s LOGICAL test_decoding NOEXPORT_SNAPSHOT");
+        ask(sql, "insert into t values (1)");
+        var problems = new ArrayList<Boolean>();
+        for (int run = 1; run <= 4; run++) {
+            try (var stream = stream(sender, LogSequenceNumber.INVALID_LSN)) {
+                var _ = next(stream);
+                if (run == 4) {
+                    stream.setFlushedLSN(stream.getLastReceiveLSN());
+                    stream.forceUpdateStatus();
+                }
+            }
+            problems.add(ask(sender, "select detail from ha.health").getFirst().contains("slot"));
+        }
+        assertThat(problems).containsExactly(false, false, true, false);
+    }
+
+    @Test
     void keepalives_bringAnIdleSlotToTheEndOfTheLog() throws Exception {
         var stream = createAndStream();
         ask(sql, "create unlogged table other as select 1");

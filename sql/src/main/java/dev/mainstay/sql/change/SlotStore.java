@@ -56,7 +56,8 @@ public final class SlotStore {
     }
 
     private static StoredSlot used(Definition slot, long revision, long lsn) {
-        return new StoredSlot(slot, revision, lsn, System.currentTimeMillis(), false);
+        return new StoredSlot(
+                slot, revision, lsn, System.currentTimeMillis(), false, StoredSlot.Failures.NONE);
     }
 
     private static long add(Transaction transaction, ReadView view, StoredSlot slot, long most) {
@@ -112,7 +113,8 @@ public final class SlotStore {
                         view.history().revisionAt(target),
                         target,
                         System.currentTimeMillis(),
-                        isStreamed);
+                        isStreamed,
+                        target > slot.lsn() ? StoredSlot.Failures.NONE : slot.failures());
         transaction.put(next.key(), next.value());
         return target;
     }
@@ -148,6 +150,21 @@ public final class SlotStore {
                     transaction.delete(slot.key());
                 }
             }
+        }
+    }
+
+    /// Notes that a reader of a logical slot has failed. Never fails.
+    ///
+    /// @param error see [StoredSlot.Failures]
+    public void noteFailure(String name, String error) {
+        try {
+            change((transaction, view) -> {
+                var slot = StoredSlot.find(view, name);
+                transaction.put(slot.key(), slot.failed(error).value());
+                return name;
+            });
+        } catch (SqlException _) {
+            // The cluster's health is bad then for another reason, and the next reader fails again.
         }
     }
 

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A replication slot as it is stored, under its name in [Keyspace#SLOTS]. The value of a permanent
 /// physical slot ends after `usedMillis`, as in format 2.
@@ -28,7 +29,22 @@ public record StoredSlot(
         long revision,
         long lsn,
         long usedMillis,
-        boolean isStreamed) {
+        boolean isStreamed,
+        Failures failures) {
+
+    /// The readers that have failed since the slot last advanced.
+    ///
+    /// @param error why decoding failed last; empty if the consumers have left without confirming
+    public record Failures(int count, String error) {
+        static final Failures NONE = new Failures(0, "");
+
+        /// A consumer may be restarted before it has confirmed anything, so once says nothing.
+        private static final int DEPARTURES_MAX = 2;
+
+        public boolean isFailing() {
+            return !error.isEmpty() || count > DEPARTURES_MAX;
+        }
+    }
 
     static final byte[] FROM = Keyspace.SLOTS.from().bytes();
     static final byte[] TO = Objects.requireNonNull(Keyspace.SLOTS.to()).bytes();
@@ -81,7 +97,13 @@ public record StoredSlot(
         var definition =
                 new ReplicationSlots.Definition(
                         name, plugin, database, (flags & TEMPORARY) != 0, (flags & TWO_PHASE) != 0);
-        return new StoredSlot(definition, revision, lsn, usedMillis, (flags & STREAMED) != 0);
+        return new StoredSlot(
+                definition,
+                revision,
+                lsn,
+                usedMillis,
+                (flags & STREAMED) != 0,
+                value.remaining() == 0 ? Failures.NONE : new Failures(value.int32(), value.text()));
     }
 
     public String name() {
@@ -107,7 +129,13 @@ public record StoredSlot(
                             | (isStreamed ? STREAMED : 0));
             value.int32(definition.database());
         }
-        return (plugin == null ? value : value.text(plugin)).toByteArray();
+        if (plugin != null) {
+            value.text(plugin);
+            if (failures.count > 0) {
+                value.int32(failures.count).text(failures.error);
+            }
+        }
+        return value.toByteArray();
     }
 
     /// Whether everything committed after the slot's position is still retained.
@@ -144,8 +172,27 @@ public record StoredSlot(
                                 .formatted(name(), LsnText.of(lsn)));
     }
 
+    /// Returns what `ha.health` says about a logical slot that is lost or keeps failing, or null.
+    public @Nullable String problem(ReadView view) {
+        var slot = "replication slot \"" + name() + "\" ";
+        if (definition.plugin() != null && !isKept(view)) {
+            return slot + "is lost";
+        }
+        if (!failures.isFailing()) {
+            return null;
+        }
+        return failures.error.isEmpty()
+                ? slot + "does not advance: its consumer keeps leaving without confirming a change"
+                : slot + "cannot be decoded: " + failures.error;
+    }
+
+    StoredSlot failed(String error) {
+        var more = new Failures(failures.count + 1, error);
+        return new StoredSlot(definition, revision, lsn, usedMillis, isStreamed, more);
+    }
+
     StoredSlot givenUp() {
-        return new StoredSlot(definition, 0, lsn, usedMillis, false);
+        return new StoredSlot(definition, 0, lsn, usedMillis, false, Failures.NONE);
     }
 
     /// Returns the slot at the position that counts as confirmed. Storing a position is a commit,
@@ -163,7 +210,14 @@ public record StoredSlot(
                 if (next == null || !changesOnlySlots(next)) {
                     break;
                 }
-                slot = new StoredSlot(definition, next.revision(), next.lsn(), usedMillis, true);
+                slot =
+                        new StoredSlot(
+                                definition,
+                                next.revision(),
+                                next.lsn(),
+                                usedMillis,
+                                true,
+                                failures);
             }
         }
         return slot;

@@ -61,6 +61,10 @@ public final class LogicalDecoder implements AutoCloseable {
     private @Nullable DecodedCatalog catalog;
 
     private @Nullable TransactionDecoder open;
+
+    /// Why [#read] has failed, or null.
+    private @Nullable String failure;
+
     private long lastWriteLsn;
     private long messageCount;
     private boolean isAtEnd;
@@ -154,11 +158,16 @@ public final class LogicalDecoder implements AutoCloseable {
                             });
             isAtEnd |= hasAll;
         } catch (SqlException e) {
-            if (e.state() != SqlState.SNAPSHOT_TOO_OLD) {
-                throw e;
+            if (e.state() == SqlState.SNAPSHOT_TOO_OLD) {
+                new SlotStore(source.transactions).giveUp(slot.name());
+                throw source.lost.get();
             }
-            new SlotStore(source.transactions).giveUp(slot.name());
-            throw source.lost.get();
+            // The class 57 has the errors that end a statement or a session from outside.
+            failure = e.state().code().startsWith("57") ? null : e.getMessage();
+            throw e;
+        } catch (RuntimeException e) {
+            failure = "internal error: " + e.getClass().getSimpleName();
+            throw e;
         }
         messageCount += plugin.queue().size();
         return plugin.queue().drain();
@@ -233,6 +242,9 @@ public final class LogicalDecoder implements AutoCloseable {
     public void close() {
         if (open != null) {
             open.close();
+        }
+        if (failure != null) {
+            new SlotStore(source.transactions).noteFailure(slot.name(), failure);
         }
     }
 }

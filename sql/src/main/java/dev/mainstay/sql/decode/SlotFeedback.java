@@ -53,8 +53,18 @@ final class SlotFeedback {
         }
     }
 
+    /// Ends the stream.
+    ///
+    /// @param firstSent the LSN of the first message that the client was sent; 0 if there was none
+    void end(long firstSent) {
+        store();
+        if (firstSent > stored) {
+            new SlotStore(transactions).noteFailure(slot, "");
+        }
+    }
+
     /// Stores the confirmed position, and that the slot was in use until now.
-    void store() {
+    private void store() {
         try {
             new SlotStore(transactions).confirm(slot, confirmed, true);
             stored = Math.max(stored, confirmed);

@@ -52,6 +52,9 @@ public final class WalSender {
     /// The highest position that the client was told.
     private long announced;
 
+    /// The LSN of the first message that was sent, or 0.
+    private long firstSent;
+
     /// Volatile, like the next three: written by the session's thread.
     private volatile long sentLsn;
 
@@ -112,7 +115,7 @@ public final class WalSender {
             }
         } finally {
             feed.unsubscribe(listener);
-            feedback.store();
+            feedback.end(firstSent);
         }
     }
 
@@ -148,6 +151,7 @@ public final class WalSender {
         sentLsn = Math.min(decoder.lsn(), transactions.store().lsn());
         hasCaughtUp = hasCaughtUp || decoder.isAtEnd();
         if (!messages.isEmpty()) {
+            firstSent = firstSent == 0 ? messages.getFirst().lsn() : firstSent;
             sentNanos = System.nanoTime();
             if (samples.size() < LAG_SAMPLES_MAX) {
                 samples.add(new Sample(announced, sentNanos));

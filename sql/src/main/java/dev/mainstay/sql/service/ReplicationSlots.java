@@ -48,6 +48,9 @@ public interface ReplicationSlots {
     /// Returns all slots in name order.
     List<SlotStatus> all();
 
+    /// Returns a line of `ha.health` for each logical slot that is lost or keeps failing.
+    List<String> problems();
+
     /// Returns a slot's definition, or throws 42704.
     Definition definition(String name);
 

@@ -115,6 +115,16 @@ public final class SessionSlots implements ReplicationSlots {
         }
     }
 
+    @Override
+    public List<String> problems() {
+        try (var view = transactions().store().open()) {
+            return StoredSlot.all(view).stream()
+                    .map(slot -> slot.problem(view))
+                    .filter(Objects::nonNull)
+                    .toList();
+        }
+    }
+
     private static @Nullable String walStatus(StoredSlot slot, ReadView view) {
         if (!slot.isKept(view)) {
             return slot.lsn() == 0 ? null : "lost";

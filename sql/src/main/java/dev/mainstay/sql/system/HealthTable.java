@@ -29,6 +29,7 @@ final class HealthTable {
         var archive = cluster.archive();
         var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
         problems.addAll(SubscriptionTables.problems(request));
+        problems.addAll(request.env().session().slots().problems());
         var up = all.stream().filter(Node::isUp).map(Node::name).toList();
         problems.addAll(request.env().session().serverRows().jobProblems(up));
         if (cluster.site() != Cluster.Site.STANDBY && lacksStandbys(request, all)) {
