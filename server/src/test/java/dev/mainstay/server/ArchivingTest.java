@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +148,7 @@ class ArchivingTest implements RecoveryProgress {
         var node = configure("restored", lines);
         try (var files = ArchiveFiles.open(url, node.config().archive());
                 var seeding = new ClusterSeeding(node.config().directory())) {
-            ArchiveRestore.checked(RecoveryPlan.of(files, null, target, this), this)
+            ArchiveRestore.of(RecoveryPlan.of(files, null, target, this), this)
                     .writeTo(seeding.image());
             seeding.finish(
                     new Bootstrap(
@@ -266,8 +267,62 @@ class ArchivingTest implements RecoveryProgress {
 
         Files.move(folder.resolve("disk/archive"), folder.resolve("disk/unmounted"));
         await(node, "select detail like '%must share the archive%' from ha.health");
-        Files.createDirectory(folder.resolve("disk/archive"));
+        var mountPoint = Files.createDirectory(folder.resolve("disk/archive"));
+        await(node, "select detail like '%archiving fails%must be mounted%' from ha.health");
+        assertThat(mountPoint).isEmptyDirectory();
+        Files.createDirectory(mountPoint.resolve(timeline.name()));
         await(node, "select timeline <> '%s' from ha.recovery_window".formatted(timeline.name()));
+    }
+
+    @Test
+    @Tag("long")
+    void aBaseBackup_uploadsDamagedFilesAgain_inADirectoryAndInS3() throws Exception {
+        var plain = configure("plain");
+        found(breakableArchive(), plain);
+        damageAndBackUp(plain, folder.resolve("disk/archive"));
+        stop(plain);
+
+        try (var server = new S3Server(folder)) {
+            Files.writeString(folder.resolve("key"), "k".repeat(32));
+            var encrypted = configure("encrypted", settingsFor(server), "archive.key_file = key");
+            found("s3://bucket/a", encrypted);
+            damageAndBackUp(encrypted, folder.resolve("s3/bucket/a"));
+            stop(encrypted);
+        }
+    }
+
+    private static String settingsFor(S3Server server) {
+        return "archive.s3 { endpoint = \"%s\", credentials_file = \"%s\" }"
+                .formatted(server.endpoint(), server.credentials());
+    }
+
+    /// Damages every file of a base backup, in four ways by turns.
+    private void damageAndBackUp(InProcessNode node, Path archive) throws Exception {
+        var timeline = timeline(node);
+        int turn = 0;
+        for (var file : timeline.read(timeline.backups().getLast()).files()) {
+            var name = timeline.path(file.storedName());
+            var path = archive.resolve(name);
+            var bytes = Files.readAllBytes(path);
+            bytes[bytes.length / 2] ^= 1;
+            switch (turn++ % 4) {
+                case 0 -> Files.write(path, bytes);
+                case 1 -> Files.write(path, Arrays.copyOf(bytes, bytes.length / 2));
+                case 2 -> timeline.files().write(name, out -> out.write(bytes));
+                default -> Files.delete(path);
+            }
+        }
+        node.sql("alter system set ha.archive_backup_interval = 1");
+        Await.until("a second base backup", () -> timeline.backups().size() > 1);
+        node.sql("alter system reset ha.archive_backup_interval");
+
+        var second = timeline.read(timeline.backups().get(1)).files();
+        assertThat(second)
+                .as("files that both base backups have")
+                .containsAnyElementsOf(timeline.read(timeline.backups().getFirst()).files());
+        for (var file : second) {
+            timeline.files().checkContent(timeline.path(file.storedName()), TransferMonitor.NONE);
+        }
     }
 
     private static long firstLogIndex(InProcessNode node) throws IOException {
@@ -335,9 +390,7 @@ class ArchivingTest implements RecoveryProgress {
     @Tag("long")
     void inS3_aMemberWithAnotherKey_isReported_andWritesNothing() throws Exception {
         try (var server = new S3Server(folder)) {
-            var s3 =
-                    "archive.s3 { endpoint = \"%s\", credentials_file = \"%s\" }, ha.election_timeout = 3s"
-                            .formatted(server.endpoint(), server.credentials());
+            var s3 = settingsFor(server) + ", ha.election_timeout = 3s";
             Files.writeString(folder.resolve("key"), "k".repeat(32));
             var key = "archive.key_file = key";
             var nodes =

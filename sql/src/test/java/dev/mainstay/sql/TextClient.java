@@ -10,11 +10,14 @@ import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// A client that writes answers down: a line a row, with `|` between the values, then the command's
 /// tag; an error as `! SQLSTATE message`.
 final class TextClient implements SessionClient {
+    /// The messages of all notices so far.
+    final List<String> notices = new CopyOnWriteArrayList<>();
 
     volatile boolean isTerminated;
 
@@ -77,7 +80,9 @@ final class TextClient implements SessionClient {
     public void suspend() {}
 
     @Override
-    public void sendNotice(Notice notice) {}
+    public void sendNotice(Notice notice) {
+        notices.add(String.valueOf(notice.body().getMessage()));
+    }
 
     @Override
     public void terminate() {

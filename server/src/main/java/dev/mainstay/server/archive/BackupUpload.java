@@ -20,8 +20,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,12 +27,14 @@ import org.slf4j.LoggerFactory;
 /// Takes base backups of this member's state, and uploads the files that the archive lacks. Belongs
 /// to the [MemberArchiver]'s thread.
 ///
+/// A file that the archive has is read back before it is reused. Otherwise one damaged file would
+/// spoil every base backup for as long as RocksDB keeps that file.
+///
 /// The checkpoint's hard links keep files that RocksDB has replaced since. So the upload gives up
 /// when the disk is nearly full.
 final class BackupUpload {
     private static final Logger LOG = LoggerFactory.getLogger(BackupUpload.class);
     private static final int BUFFER_BYTES = 256 << 10;
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Gateway gateway;
     private final ArchiveState state;
@@ -43,9 +43,6 @@ final class BackupUpload {
 
     /// The hashes of the last base backup's files, which saves reading those that RocksDB has kept.
     private Map<FileIdentity, String> hashes = Map.of();
-
-    private long pacedNanos;
-    private long checkedNanos;
 
     /// Identifies an unchanged file. The timeline matters because the hash depends on its key.
     private record FileIdentity(
@@ -66,8 +63,6 @@ final class BackupUpload {
     void run(ArchiveFolder timeline, long request, TransferMonitor monitor) throws IOException {
         state.awaitStrict();
         requireWanted(request);
-        pacedNanos = System.nanoTime();
-        checkedNanos = pacedNanos;
         DurableFiles.deleteTree(image);
         try {
             var _ = gateway.store().writeCheckpoint(image);
@@ -79,7 +74,8 @@ final class BackupUpload {
             try (var store = StateImage.openReadOnly(image)) {
                 digest = StateDigest.of(store);
             }
-            var files = upload(timeline, paths, bytes -> pace(bytes, request, monitor));
+            var paced = new PacedTransfer(bytesPerSecond, monitor, () -> requireWanted(request));
+            var files = upload(timeline, paths, paced);
             // Nothing is pruned while the request stands, so the reused files are still there.
             state.awaitStrict();
             requireWanted(request);
@@ -92,8 +88,8 @@ final class BackupUpload {
         }
     }
 
-    private List<StateFile> upload(
-            ArchiveFolder timeline, List<Path> paths, TransferMonitor monitor) throws IOException {
+    private List<StateFile> upload(ArchiveFolder timeline, List<Path> paths, PacedTransfer monitor)
+            throws IOException {
         var archived = new HashSet<>(timeline.contents().keySet());
         var known = new HashMap<FileIdentity, String>();
         var files = new ArrayList<StateFile>();
@@ -113,15 +109,30 @@ final class BackupUpload {
                 hash = timeline.files().nameOf(timeline.name(), out -> copy(path, out, monitor));
             }
             var file = new StateFile(name, attributes.size(), hash);
-            if (archived.add(hash)) {
-                timeline.files()
-                        .write(timeline.path(file.storedName()), out -> copy(path, out, monitor));
+            var stored = timeline.path(file.storedName());
+            if (archived.add(hash) || !isWhole(timeline, stored, monitor)) {
+                timeline.files().write(stored, out -> copy(path, out, monitor));
             }
             known.put(identity, hash);
             files.add(file);
         }
         hashes = known;
         return files;
+    }
+
+    /// Counts a file that cannot be read as damaged, because a second upload does no harm.
+    private static boolean isWhole(ArchiveFolder timeline, String name, PacedTransfer monitor)
+            throws IOException {
+        try {
+            timeline.files().checkContent(name, monitor);
+            return true;
+        } catch (IOException e) {
+            if (monitor.isEnded()) {
+                throw e;
+            }
+            LOG.warn("uploads {} again: {}", name, ArchiveTask.describe(e));
+            return false;
+        }
     }
 
     private static void copy(Path file, OutputStream out, TransferMonitor monitor)
@@ -132,22 +143,6 @@ final class BackupUpload {
                 out.write(buffer, 0, count);
                 monitor.transferred(count);
             }
-        }
-    }
-
-    /// Keeps to `ha.snapshot_rate_limit`, and ends an upload that is no longer wanted.
-    private void pace(long bytes, long request, TransferMonitor monitor) throws IOException {
-        monitor.transferred(bytes);
-        long now = System.nanoTime();
-        pacedNanos += TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
-        if (pacedNanos - now > 0) {
-            LockSupport.parkNanos(pacedNanos - now);
-        } else {
-            pacedNanos = now;
-        }
-        if (now - checkedNanos > CHECK_NANOS) {
-            checkedNanos = now;
-            requireWanted(request);
         }
     }
 

@@ -13,6 +13,7 @@ import dev.mainstay.server.gateway.Gateway;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ final class MemberArchiver implements ArchiveTask {
     /// Returns why this member is [locked out][ArchiverReport#isLockedOut] of a timeline; null if
     /// it can use the timeline.
     ///
-    /// @param mustExist whether a missing directory is a failure, because it may be unmounted
+    /// @param mustExist whether to throw if the timeline may only be out of sight
     static @Nullable String obstacle(ArchiveFolder timeline, boolean mustExist) throws IOException {
         try {
             timeline.checkAccess();
@@ -67,14 +68,27 @@ final class MemberArchiver implements ArchiveTask {
             var missing =
                     "%s is missing: all members must share the archive"
                             .formatted(timeline.files().url(timeline.name()));
-            try {
-                var _ = timeline.files().folders();
-            } catch (IOException e) {
-                if (mustExist) {
-                    throw new IOException(missing + ", and " + e.getMessage(), e);
-                }
+            if (mustExist) {
+                requireInSight(timeline, missing);
             }
             return missing;
+        }
+    }
+
+    /// Throws unless this member sees the place where the timeline was. A directory that is not
+    /// mounted looks empty, and a new timeline in it would pass for a working archive.
+    private static void requireInSight(ArchiveFolder timeline, String missing) throws IOException {
+        List<String> folders;
+        try {
+            folders = timeline.files().folders();
+        } catch (IOException e) {
+            throw new IOException(missing + ", and " + e.getMessage(), e);
+        }
+        if (timeline.files().isDirectory() && !folders.contains(timeline.name())) {
+            throw new IOException(
+                    missing
+                            + ", and it must be mounted. If it was emptied on purpose, create the"
+                            + " missing directory");
         }
     }
 

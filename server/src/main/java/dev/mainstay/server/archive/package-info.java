@@ -6,7 +6,7 @@
 /// - [LeaderArchiver] is the leader's task: [LogShipper] archives the log, [BackupScheduler] asks a
 ///   member for base backups, and [ArchivePruner] deletes what the retention no longer needs.
 /// - [MemberArchiver] is every member's task: it checks its access, fills gaps, and runs a
-///   [BackupUpload] on request.
+///   [BackupUpload] on request, as a [PacedTransfer].
 /// - They coordinate through [ArchiveState], in which the leader writes the [ArchiveStatus] and
 ///   each member its [ArchiverReport]. [NodeArchiveService] shows all that to SQL.
 @NullMarked

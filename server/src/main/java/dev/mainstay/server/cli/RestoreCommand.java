@@ -179,7 +179,7 @@ final class RestoreCommand implements Callable<Integer> {
     private int restoreArchive(Target asked)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var wanted = stop == null ? RecoveryTarget.NEWEST : stop.target();
-        // Checking the files takes long, so the cheap refusals come first.
+        // Reading the archive may take long, so the cheap refusals come first.
         if (asked.directory != null && !folder(asked.directory).isFree()) {
             throw notEmpty(asked.directory);
         }
@@ -188,10 +188,12 @@ final class RestoreCommand implements Callable<Integer> {
         }
         try (var files = archive.open(asked.config)) {
             var progress = new ProgressBar();
-            var state =
-                    ArchiveRestore.checked(
-                            RecoveryPlan.of(files, archive.timeline, wanted, progress), progress);
-            return asked.isChecking ? 0 : restore(asked, state);
+            var plan = RecoveryPlan.of(files, archive.timeline, wanted, progress);
+            if (asked.isChecking) {
+                var _ = ArchiveRestore.checked(plan, progress);
+                return 0;
+            }
+            return restore(asked, ArchiveRestore.of(plan, progress));
         }
     }
 

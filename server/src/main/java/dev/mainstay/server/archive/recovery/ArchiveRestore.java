@@ -31,6 +31,12 @@ public final class ArchiveRestore implements InitialState {
         logBytes = plan.segments().stream().mapToLong(LogSegment::bytes).sum();
     }
 
+    /// Prepares a restore, which finds a damaged file when it reads that file.
+    public static ArchiveRestore of(RecoveryPlan plan, RecoveryProgress progress)
+            throws IOException {
+        return new ArchiveRestore(plan, progress);
+    }
+
     /// Reads every file of the plan, and throws with the name of the first that is damaged.
     public static ArchiveRestore checked(RecoveryPlan plan, RecoveryProgress progress)
             throws IOException {

@@ -96,7 +96,13 @@ public final class ArchiveFiles implements AutoCloseable {
         return url + "/" + name;
     }
 
-    /// Writes a file durably. Readers see all of the file or nothing.
+    /// Returns whether the archive is a directory, which looks empty while it is not mounted.
+    public boolean isDirectory() {
+        return url.bucket() == null;
+    }
+
+    /// Writes a file durably. Readers see all of the file or nothing. The first file of a top
+    /// folder must be directly in that folder, as the [#MARKER] is.
     public void write(String name, Content content) throws IOException {
         var folderKey = keyFor(name);
         store.put(
@@ -144,6 +150,15 @@ public final class ArchiveFiles implements AutoCloseable {
     public void check(String name, TransferMonitor monitor) throws IOException {
         try (var in = chunks(name, monitor)) {
             in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    /// Reads a whole file that is named by [#nameOf], and throws unless its content gives its name.
+    public void checkContent(String name, TransferMonitor monitor) throws IOException {
+        try (var in = read(name, monitor)) {
+            if (!name.endsWith("/" + nameOf(name, in::transferTo))) {
+                throw new DamagedFileException(url(name), "its content does not give its name");
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,6 +20,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /// An [ObjectStore] in a directory. A file is written under a temporary name, synced, and renamed.
+///
+/// A directory that is missing may be mistyped or not mounted, and files written in its place would
+/// be lost with this host. So only a file directly in a top folder creates that folder and the
+/// root, and nothing creates the root's parent.
 final class DirectoryStore implements ObjectStore {
     /// The folder of unfinished files, within each top folder.
     private static final String UNFINISHED = "tmp";
@@ -33,7 +38,13 @@ final class DirectoryStore implements ObjectStore {
     public void put(String name, ArchiveFiles.Content content) throws IOException {
         var target = root.resolve(name);
         var folder = Objects.requireNonNull(target.getParent());
-        var unfinished = root.resolve(name.substring(0, name.indexOf('/'))).resolve(UNFINISHED);
+        var top = root.resolve(name.substring(0, name.indexOf('/')));
+        if (folder.equals(top) && !Files.isDirectory(top)) {
+            MountTable.ofThisHost().requireMounted(root);
+            create(root);
+            create(top);
+        }
+        var unfinished = top.resolve(UNFINISHED);
         create(unfinished);
         create(folder);
         var temporary = Files.createTempFile(unfinished, "", "");
@@ -49,13 +60,23 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
+    /// Creates a directory if it is missing, but not its parent.
     private static void create(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            var parent = Objects.requireNonNull(folder.getParent());
-            create(parent);
-            Files.createDirectories(folder);
-            DurableFiles.syncDirectory(parent);
+        if (Files.isDirectory(folder)) {
+            return;
         }
+        var parent = Objects.requireNonNull(folder.getParent());
+        try {
+            Files.createDirectory(folder);
+        } catch (NoSuchFileException e) {
+            throw new IOException("there is no directory " + parent + ": mount or create it", e);
+        } catch (FileAlreadyExistsException e) {
+            // Another writer may have been faster.
+            if (!Files.isDirectory(folder)) {
+                throw e;
+            }
+        }
+        DurableFiles.syncDirectory(parent);
     }
 
     @Override

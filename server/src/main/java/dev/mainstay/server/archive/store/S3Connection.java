@@ -63,8 +63,7 @@ final class S3Connection {
                         .credentialsProvider(() -> currentCredentials(access, environment))
                         .forcePathStyle(
                                 Objects.requireNonNullElse(access.isPathStyle(), endpoint != null))
-                        // Many servers that speak S3 lack these checksums, and our files have their
-                        // own.
+                        // Many servers that speak S3 lack these checksums. S3Upload sends MD5.
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                         .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))

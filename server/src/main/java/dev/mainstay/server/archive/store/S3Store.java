@@ -13,11 +13,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /// An [ObjectStore] below a prefix of an S3 bucket.
 final class S3Store implements ObjectStore {
+    private static final Duration RESUME_PATIENCE = Duration.ofSeconds(30);
+
     private final S3Client client;
     private final String bucket;
 
@@ -56,7 +59,11 @@ final class S3Store implements ObjectStore {
 
     @Override
     public InputStream get(String name) throws IOException {
-        return send(name, () -> client.getObject(get -> get.bucket(bucket).key(prefix + name)));
+        var get = GetObjectRequest.builder().bucket(bucket).key(prefix + name);
+        return new S3Download(
+                url(name),
+                range -> send(name, () -> client.getObject(get.range(range).build())),
+                RESUME_PATIENCE);
     }
 
     @Override
@@ -122,10 +129,14 @@ final class S3Store implements ObjectStore {
         }
     }
 
+    private String url(String name) {
+        return "s3://" + bucket + "/" + prefix + name;
+    }
+
     /// Translates the SDK's exceptions. A server's own message is left out, because it may quote
     /// the access key.
     private <T> T send(String name, Request<T> request) throws IOException {
-        var url = "s3://" + bucket + "/" + prefix + name;
+        var url = url(name);
         try {
             return request.send();
         } catch (NoSuchKeyException _) {

@@ -2,8 +2,11 @@ package dev.mainstay.server.archive.store;
 
 import dev.mainstay.support.BlockOutputStream;
 import java.io.ByteArrayInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -13,6 +16,9 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /// Uploads one object: in one request if it is small, else in parts. Holds one part in memory.
 /// Closing an upload that is not finished aborts it. Throws the SDK's unchecked exceptions.
+///
+/// Each request carries `Content-MD5`. A bucket with Object Lock demands a checksum, and MD5 is the
+/// only one that every server knows.
 final class S3Upload extends BlockOutputStream {
     /// S3 takes 10,000 parts, so an object may have 80 GB.
     static final int PART_BYTES = 8 << 20;
@@ -51,7 +57,7 @@ final class S3Upload extends BlockOutputStream {
     /// Makes the object visible.
     void finish() {
         if (uploadId == null) {
-            client.putObject(put -> put.bucket(bucket).key(key), body());
+            client.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5()), body());
             return;
         }
         uploadPart();
@@ -76,10 +82,21 @@ final class S3Upload extends BlockOutputStream {
                                 upload.bucket(bucket)
                                         .key(key)
                                         .uploadId(uploadId)
-                                        .partNumber(number),
+                                        .partNumber(number)
+                                        .contentMD5(md5()),
                         body());
         parts.add(CompletedPart.builder().partNumber(number).eTag(response.eTag()).build());
         size = 0;
+    }
+
+    private String md5() {
+        try {
+            var digest = MessageDigest.getInstance("MD5");
+            digest.update(part, 0, size);
+            return Base64.getEncoder().encodeToString(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every Java has MD5", e);
+        }
     }
 
     private RequestBody body() {

@@ -2,8 +2,8 @@
 ///
 /// - [ArchiveFiles] is the entry point: it compresses files, and protects them by [ChunkCipher],
 ///   [ChunkOutput] and [ChunkInput], with an [ArchiveKey] if there is one.
-/// - [ObjectStore] is where the bytes go: a [DirectoryStore], or an [S3Store] with its [S3Upload]
-///   and [S3Connection].
+/// - [ObjectStore] is where the bytes go: a [DirectoryStore], which asks the [MountTable], or an
+///   [S3Store] with its [S3Connection], [S3Upload] and [S3Download].
 /// - [TransferMonitor] observes long transfers, and [DamagedFileException] names a bad file.
 @NullMarked
 package dev.mainstay.server.archive.store;

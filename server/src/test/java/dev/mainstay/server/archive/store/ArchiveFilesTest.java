@@ -142,12 +142,55 @@ class ArchiveFilesTest {
     }
 
     @Test
+    void aFileWithRightChecksums_butOtherContentThanItsNameSays_isNoticed() throws IOException {
+        for (var key : Arrays.asList(null, "k")) {
+            var files = open(key);
+            var name = "t/" + files.nameOf("t", out -> out.write(TEXT));
+            files.write(name, out -> out.write(TEXT));
+            files.checkContent(name, TransferMonitor.NONE);
+            files.write(name, out -> out.write(random(TEXT.length)));
+
+            assertThatThrownBy(() -> files.checkContent(name, TransferMonitor.NONE))
+                    .isInstanceOf(DamagedFileException.class);
+        }
+    }
+
+    @Test
+    void noWrite_createsTheParentOfTheArchive_orATimelineThatHasVanished() throws IOException {
+        var mistyped = ArchiveFiles.open("file://" + folder + "/bakup/db", ArchiveAccess.DEFAULT);
+        assertThatThrownBy(() -> mistyped.write("t/timeline", _ -> {}))
+                .hasMessageStartingWith("there is no directory " + folder + "/bakup:");
+        assertThatThrownBy(() -> open(null).write("t/log/1", _ -> {}))
+                .hasMessageStartingWith("there is no directory");
+
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aDirectory_belowAMountPointThatIsNotMounted_isRefused() throws IOException {
+        var share = Files.createDirectory(folder.toRealPath().resolve("the share"));
+        var link = Files.createSymbolicLink(folder.resolve("link"), share);
+        var line = "nas:/db " + share.toString().replace(" ", "\\040") + " nfs defaults 0 0";
+        var fstab = Files.write(folder.resolve("fstab"), List.of("", "#x " + folder + " y", line));
+        var mounts = Files.writeString(folder.resolve("mounts"), "/dev/a / ext4 rw 0 0");
+        var table = new MountTable(fstab, mounts);
+
+        for (var directory : List.of(share, share.resolve("a/b"), link.resolve("a"))) {
+            assertThatThrownBy(() -> table.requireMounted(directory))
+                    .hasMessageStartingWith(share + " is not mounted");
+        }
+        table.requireMounted(folder.resolve("the shared"));
+        Files.writeString(mounts, line);
+        table.requireMounted(link.resolve("a"));
+    }
+
+    @Test
     void aWriterThatFails_leavesNothing() throws IOException {
         var files = open(null);
 
         assertThatThrownBy(() ->
                         files.write(
-                                "t/log/f",
+                                "t/f",
                                 out -> {
                                     out.write(random(1 << 20));
                                     throw new IOException("the log is gone");

@@ -8,9 +8,11 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.ArchiveUrl;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.StandbyNames;
+import java.io.File;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -45,6 +47,8 @@ public final class AlterSystem {
         new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, statement);
         if (name != null && name.equalsIgnoreCase(STANDBY_NAMES)) {
             warnOfUnknownMembers(statement);
+        } else if (name != null && name.equalsIgnoreCase("ha.archive")) {
+            warnOfMissingDirectory(statement);
         }
     }
 
@@ -93,6 +97,28 @@ public final class AlterSystem {
             if (!isKnown) {
                 ddl.warn(SqlState.WARNING, "member \"" + name + "\" does not exist");
             }
+        }
+    }
+
+    /// Warns of an archive's directory that this node lacks, which may be mistyped or not mounted.
+    private void warnOfMissingDirectory(VariableSetStmt statement) {
+        if (statement.args().size() != 1
+                || !(statement.args().getFirst() instanceof AConst(var value, _))
+                || !String.valueOf(value.text()).startsWith("file:")) {
+            return;
+        }
+        var directory = new File(ArchiveUrl.parse(String.valueOf(value.text())).path());
+        if (!directory.isDirectory()) {
+            var parent = directory.getParentFile();
+            ddl.warn(
+                    SqlState.WARNING,
+                    "directory \"%s\" does not exist, %s"
+                            .formatted(
+                                    directory,
+                                    parent != null && parent.isDirectory()
+                                            ? "and will be created"
+                                            : "and archiving fails until it is mounted or"
+                                                    + " created"));
         }
     }
 
