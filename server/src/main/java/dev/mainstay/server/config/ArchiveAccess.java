@@ -16,10 +16,27 @@ public record ArchiveAccess(
         @Nullable String endpoint,
         @Nullable String region,
         @Nullable Boolean isPathStyle,
-        @Nullable Path credentialsFile) {
+        @Nullable Path credentialsFile,
+        Role role) {
+
+    /// Where the credentials for S3 come from. No source is a fallback for another.
+    public enum CredentialSource {
+        KEYS,
+        WEB_IDENTITY,
+        INSTANCE_ROLE
+    }
+
+    /// The settings for temporary credentials. Null stands for the environment's value.
+    public record Role(
+            CredentialSource source,
+            @Nullable String endpoint,
+            @Nullable String arn,
+            @Nullable Path tokenFile) {
+        public static final Role NONE = new Role(CredentialSource.KEYS, null, null, null);
+    }
 
     public static final ArchiveAccess DEFAULT =
-            new ArchiveAccess(null, false, null, null, null, null);
+            new ArchiveAccess(null, false, null, null, null, null, Role.NONE);
 
     /// Matches a valid endpoint, which has no room for credentials.
     public static final String ENDPOINT =
@@ -70,5 +87,39 @@ public record ArchiveAccess(
                         "AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN",
                         "A file like ~/.aws/credentials, whose default profile is used. The file is"
                                 + " read for each request."));
+    }
+
+    /// Returns the definitions of the settings in [Role].
+    static List<NodeSetting> roleSettings() {
+        return List.of(
+                new NodeSetting(
+                        "archive.s3.credentials",
+                        new SettingType.Text(
+                                "keys|web_identity|instance_role",
+                                "keys, web_identity or instance_role"),
+                        "keys",
+                        "keys",
+                        "Where the credentials come from: fixed keys, a token that STS exchanges,"
+                                + " or EC2's instance metadata. No other source is tried."),
+                new NodeSetting(
+                        "archive.s3.credentials_endpoint",
+                        new SettingType.Text(ENDPOINT, "http://HOST:PORT or https://HOST:PORT"),
+                        null,
+                        "for web_identity AWS_ENDPOINT_URL_STS, else the S3 endpoint, else"
+                            + " Amazon's; for instance_role AWS_EC2_METADATA_SERVICE_ENDPOINT, else"
+                            + " EC2's",
+                        "Address of STS or of the instance metadata service."),
+                new NodeSetting(
+                        "archive.s3.role_arn",
+                        new SettingType.Text("arn:\\S+", "a role's ARN"),
+                        null,
+                        "AWS_ROLE_ARN",
+                        "The role that web_identity assumes."),
+                new NodeSetting(
+                        "archive.s3.web_identity_token_file",
+                        SettingType.path("a file; relative to the configuration file"),
+                        null,
+                        "AWS_WEB_IDENTITY_TOKEN_FILE",
+                        "The token of web_identity. The file is read for each renewal."));
     }
 }

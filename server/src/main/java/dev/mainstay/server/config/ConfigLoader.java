@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -283,7 +284,13 @@ public final class ConfigLoader {
                 has("archive.s3.path_style")
                         ? (Boolean) text("archive.s3.path_style").equals("true")
                         : null,
-                file("archive.s3.credentials_file"));
+                file("archive.s3.credentials_file"),
+                new ArchiveAccess.Role(
+                        ArchiveAccess.CredentialSource.valueOf(
+                                text("archive.s3.credentials").toUpperCase(Locale.ROOT)),
+                        (String) values.get("archive.s3.credentials_endpoint"),
+                        (String) values.get("archive.s3.role_arn"),
+                        file("archive.s3.web_identity_token_file")));
     }
 
     private @Nullable Path file(String key) throws BadConfig {

@@ -58,6 +58,7 @@ public final class NodeSettings {
                         "Lets SQL clients on other machines connect without TLS. They still need a"
                                 + " password."));
         all.addAll(ArchiveAccess.settings());
+        all.addAll(ArchiveAccess.roleSettings());
         return all;
     }
 

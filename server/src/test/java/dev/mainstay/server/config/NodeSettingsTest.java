@@ -69,6 +69,10 @@ class NodeSettingsTest {
                         Map.entry("archive.s3.region", "eu-west-1"),
                         Map.entry("archive.s3.path_style", "false"),
                         Map.entry("archive.s3.credentials_file", "s3"),
+                        Map.entry("archive.s3.credentials", "web_identity"),
+                        Map.entry("archive.s3.credentials_endpoint", "http://127.0.0.1:9001"),
+                        Map.entry("archive.s3.role_arn", "arn:aws:iam::1:role/db"),
+                        Map.entry("archive.s3.web_identity_token_file", "token"),
                         Map.entry("security.hba_file", "pg_hba.conf"),
                         Map.entry("security.tls.required", "false"));
         for (var setting : NodeSettings.all().values()) {

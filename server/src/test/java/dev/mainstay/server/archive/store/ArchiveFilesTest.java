@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.config.ArchiveAccess.Role;
 import dev.mainstay.server.config.SavedAs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +31,7 @@ class ArchiveFilesTest {
                         : Files.writeString(folder.resolve("key"), key.repeat(32) + "\n");
         return ArchiveFiles.open(
                 "file://" + folder + "/archive",
-                new ArchiveAccess(file, false, null, null, null, null));
+                new ArchiveAccess(file, false, null, null, null, null, Role.NONE));
     }
 
     /// Version 0.3 wrote each resource as `t/timeline`, with a key of 32 letters k that was saved
@@ -39,7 +40,8 @@ class ArchiveFilesTest {
     void aTimelineWhoseKeyHadAnEditorsBytes_opensWithEachCopyOfTheKey_andGoesOn()
             throws IOException {
         var timeline = Files.createDirectories(folder.resolve("archive/t"));
-        var access = new ArchiveAccess(folder.resolve("key"), false, null, null, null, null);
+        var access =
+                new ArchiveAccess(folder.resolve("key"), false, null, null, null, null, Role.NONE);
         for (var written : List.of(SavedAs.BYTE_ORDER_MARK, SavedAs.POWERSHELL)) {
             try (var in = getClass().getResourceAsStream("/formats/3-keys/" + written)) {
                 Files.write(timeline.resolve("timeline"), in.readAllBytes());

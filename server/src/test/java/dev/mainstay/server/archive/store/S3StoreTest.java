@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.config.ArchiveAccess.Role;
 import dev.mainstay.server.config.SavedAs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,9 @@ class S3StoreTest {
     private static ArchiveFiles open(String url, S3Server server, Path credentials)
             throws IOException {
         return ArchiveFiles.open(
-                url, new ArchiveAccess(null, false, server.endpoint(), null, null, credentials));
+                url,
+                new ArchiveAccess(
+                        null, false, server.endpoint(), null, null, credentials, Role.NONE));
     }
 
     @Test
@@ -87,7 +90,8 @@ class S3StoreTest {
         try (var files = open("s3://absent", server, server.credentials())) {
             assertThatThrownBy(files::folders).hasMessageEndingWith("404 NoSuchBucket");
         }
-        var anonymous = new ArchiveAccess(null, false, server.endpoint(), null, null, null);
+        var anonymous =
+                new ArchiveAccess(null, false, server.endpoint(), null, null, null, Role.NONE);
         assertThatThrownBy(() -> S3Store.open("bucket", "", anonymous, Map.of()))
                 .hasMessageContaining("there are no credentials");
         var environment =
