@@ -16,11 +16,13 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a subscription's worker may commit. The tests play the publisher's part themselves.
@@ -242,6 +244,116 @@ class SubscriptionSessionTest {
                 "create role demoted superuser; alter subscription s owner to demoted; alter role"
                         + " demoted nosuperuser");
         assertFails("42501", () -> insert(startWorker(), 300, "2", "2"));
+    }
+
+    /// Subscribes to a further table, and returns a worker that has copied `rows` into it.
+    private SubscriptionSession copy(RemoteRelation remote, String rows, String... columns) {
+        var name = new Publishers.TableName(remote.schema(), remote.name());
+        published.add(name);
+        ask("alter subscription s refresh publication");
+        var worker = startWorker();
+        worker.copy(
+                worker.tablesToCopy().keySet().iterator().next(),
+                name,
+                List.of(columns),
+                new ByteArrayInputStream(rows.getBytes(StandardCharsets.UTF_8))::read,
+                COPY_LSN);
+        return worker;
+    }
+
+    /// Describes the table `u` with REPLICA IDENTITY FULL.
+    private static RemoteRelation withFullIdentity(String... columns) {
+        return new RemoteRelation(
+                "public",
+                "u",
+                true,
+                Stream.of(columns)
+                        .map(name -> new RemoteRelation.Column(name, Oids.TEXT, true))
+                        .toList());
+    }
+
+    private static void update(
+            SubscriptionSession worker, RemoteRelation remote, List<String> old, List<String> now) {
+        worker.change(remote, 300, table -> table.update(old.toArray(), now.toArray()));
+    }
+
+    @Test
+    void aMirror_takesRowsThatBreakChecksAndDomains_whichStillHoldForOthers() {
+        ask("create domain small as int check (value < 9)");
+        ask("create table u (n int check (n > 0), s small, a small[], g given)");
+        ask("alter subscription s set (mirror = true)");
+        var remote = withFullIdentity("n", "s", "a");
+
+        var worker = copy(remote, "-1\t10\t{10}\n", "n", "s", "a");
+        update(worker, remote, List.of("-1", "10", "{10}"), List.of("-2", "10", "{11}"));
+        worker.commit(301);
+
+        assertThat(ask("select u::text from u")).isEqualTo("(-2,10,{11},)");
+        assertThat(client.ask(user, "update u set n = n")).contains("! 23514");
+        assertThat(client.ask(user, "update u set n = 1, s = 10")).contains("! 23514");
+        ask("alter subscription s set (mirror = false)");
+        assertFails("23502", () -> insert(startWorker(), 400, "2", null));
+    }
+
+    @Test
+    void aMirror_computesGeneratedColumns_withTheDatabasesSearchPath_whetherTheyAreSentOrNot() {
+        ask("create schema lib; create function lib.two() returns int immutable return 2");
+        ask("create function twice(n int) returns int immutable language plpgsql as 'begin return two() * n; end'");
+        ask("create table u (n int, g int generated always as (twice(n)) stored primary key)");
+        ask("alter database postgres set search_path = lib; alter subscription s set (mirror)");
+
+        var worker = copy(withFullIdentity(), "1\n", "n");
+        update(worker, withFullIdentity("n"), List.of("1"), List.of("2"));
+        update(worker, withFullIdentity("n", "g"), List.of("2", "4"), List.of("3", "6"));
+        worker.commit(301);
+
+        assertThat(ask("select u::text from u")).isEqualTo("(3,6)");
+    }
+
+    @Test
+    void aMirror_truncatesATableWhoseReferencingTableIsNotPublished() {
+        ask("create table u (k int references t) partition by list (k)");
+        ask("alter subscription s set (mirror)");
+        var worker = startWorker();
+
+        worker.truncate(List.of(REMOTE), false, 300);
+        worker.commit(301);
+
+        assertThat(ask("select count(*) from t")).isEqualTo("0");
+    }
+
+    @Test
+    void underIdentityFull_aDeferrableKeyWithDuplicates_doesNotChooseTheRow() {
+        ask("create table u (k int primary key deferrable, v text)");
+        var remote = withFullIdentity("k", "v");
+
+        var worker = copy(remote, "1\ta\n2\tb\n", "k", "v");
+        update(worker, remote, List.of("1", "a"), List.of("2", "a"));
+        update(worker, remote, List.of("2", "b"), List.of("3", "b"));
+        worker.commit(301);
+
+        assertThat(ask("select string_agg(k || v, ' ' order by k) from u")).isEqualTo("2a 3b");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    json     | [1]         | [ 1]
+                    json[]   | {1}         | {2}
+                    jsonpath | $."a"       | $."b"
+                    pair     | (1,[])      | (1,{})
+                    """)
+    void underIdentityFull_aValueWithoutEquality_findsItsRow(String type, String one, String other) {
+        ask("create type pair as (n int, j json); create table u (v " + type + ")");
+        var remote = withFullIdentity("v");
+
+        var worker = copy(remote, one + "\n" + other + "\n", "v");
+        worker.change(remote, 300, table -> table.delete(new Object[] {other}));
+        worker.commit(301);
+
+        assertThat(ask("select string_agg(v::text, ' ') from u")).isEqualTo(one);
     }
 
     @Test

@@ -109,6 +109,9 @@ public enum Feature {
     /// Stored SQL gives the field names of a whole row whose columns need other aliases.
     FIELD_NAMES(4, "field names in a stored query"),
 
+    /// A subscription stores that its tables mirror the publisher's.
+    MIRROR_SUBSCRIPTIONS(4, "a subscription with mirror = true"),
+
     /// A transaction stores its changes in their order for logical decoding, and a large commit
     /// advances the LSN by its size.
     CHANGE_LOGS(4, "pg_logical_emit_message"),

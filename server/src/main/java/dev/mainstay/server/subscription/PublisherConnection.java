@@ -86,8 +86,10 @@ final class PublisherConnection implements AutoCloseable {
         this(subscription, "could not connect to the publisher");
     }
 
-    int version() {
-        return version;
+    /// Returns whether a copy takes the generated columns that a publication lists. Before version
+    /// 18 a publication lists them without sending them, and a mirror computes them itself.
+    boolean copiesGeneratedColumns() {
+        return version >= 18 && !subscription.options().isMirror();
     }
 
     String systemId() {

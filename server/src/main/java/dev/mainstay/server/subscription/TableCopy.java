@@ -82,14 +82,13 @@ final class TableCopy implements CopySource {
                             + shownName
                             + " in different publications");
         }
-        // Before version 18 a publication lists generated columns, but does not send them.
         publisher
                 .query(
                         what,
                         "SELECT attname FROM pg_catalog.pg_attribute WHERE attrelid = %s AND attnum > 0 %s AND attname IN (SELECT pg_catalog.unnest(attnames) %s) ORDER BY attnum"
                                 .formatted(
                                         oid,
-                                        publisher.version() < 18 ? "AND attgenerated = ''" : "",
+                                        publisher.copiesGeneratedColumns() ? "" : "AND attgenerated = ''",
                                         published))
                 .forEach(found -> columns.add(Objects.requireNonNull(found.getFirst())));
         var kind =

@@ -31,12 +31,16 @@ public record Subscription(
                     + " SUBSCRIPTION ... ENABLE takes the slot over";
 
     /// The stored options of `WITH (…)`.
+    ///
+    /// @param isMirror whether the local tables have the publisher's definitions, so that the
+    ///   worker must accept whatever the publisher holds
     public record Options(
             boolean isEnabled,
             boolean isBinary,
             boolean isStreaming,
             boolean disablesOnError,
-            String synchronousCommit) {}
+            String synchronousCommit,
+            boolean isMirror) {}
 
     public Subscription {
         publications = List.copyOf(publications);

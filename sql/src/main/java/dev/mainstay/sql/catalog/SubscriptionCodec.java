@@ -22,21 +22,27 @@ final class SubscriptionCodec {
                 .flag(options.disablesOnError())
                 .text(options.synchronousCommit())
                 .number(subscription.cluster())
-                .number(subscription.version());
+                .number(subscription.version())
+                .since(Feature.MIRROR_SUBSCRIPTIONS)
+                .flag(options.isMirror());
     }
 
     static Subscription read(CatalogFieldReader from) {
-        return new Subscription(
-                from.number(),
-                from.number(),
-                from.text(),
-                from.number(),
-                from.text(),
-                from.optional(),
-                from.list(CatalogFieldReader::text),
-                new Subscription.Options(
-                        from.flag(), from.flag(), from.flag(), from.flag(), from.text()),
-                from.int64(),
-                from.int64());
+        int oid = from.number();
+        int database = from.number();
+        var name = from.text();
+        int owner = from.number();
+        var connInfo = from.text();
+        var slot = from.optional();
+        var publications = from.list(CatalogFieldReader::text);
+        boolean isEnabled = from.flag();
+        boolean isBinary = from.flag();
+        boolean isStreaming = from.flag();
+        boolean disablesOnError = from.flag();
+        var synchronousCommit = from.text();
+        long cluster = from.int64();
+        long version = from.int64();
+        var options = new Subscription.Options(isEnabled, isBinary, isStreaming, disablesOnError, synchronousCommit, from.flag());
+        return new Subscription(oid, database, name, owner, connInfo, slot, publications, options, cluster, version);
     }
 }

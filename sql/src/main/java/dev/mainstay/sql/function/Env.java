@@ -61,6 +61,12 @@ public interface Env {
         return "replica".equals(setting("session_replication_role"));
     }
 
+    /// Returns true in the worker of a subscription with `mirror = true`. The publisher may hold
+    /// rows that break its constraints, so those of domains and CHECK constraints are not checked.
+    default boolean isMirrorSession() {
+        return false;
+    }
+
     /// Changes a setting as SET does, and returns the new value. A null value means the default.
     String set(String name, @Nullable String value, boolean isLocal);
 

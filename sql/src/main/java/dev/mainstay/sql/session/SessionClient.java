@@ -37,6 +37,11 @@ public interface SessionClient {
     /// @param step the message: statement, parse, bind, execute, or commit for a Sync
     default void logSlow(long micros, String step, String text) {}
 
+    /// Returns whether the client is the worker of a subscription with `mirror = true`.
+    default boolean isMirror() {
+        return false;
+    }
+
     /// Returns whether the client is the console. Its sessions count toward no connection limit, so
     /// that an operator can look at a node that is full.
     default boolean isConsole() {

@@ -285,6 +285,11 @@ public final class SessionEnv implements Env {
     }
 
     @Override
+    public boolean isMirrorSession() {
+        return context.client.isMirror();
+    }
+
+    @Override
     public String set(String name, @Nullable String value, boolean isLocal) {
         noteAssignment();
         context.settings.set(name, value, isLocal);

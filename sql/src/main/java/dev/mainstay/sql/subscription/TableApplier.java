@@ -58,7 +58,8 @@ public final class TableApplier implements AutoCloseable {
                 localColumns(
                         table,
                         remote.text(),
-                        remote.columns().stream().map(RemoteRelation.Column::name).toList());
+                        remote.columns().stream().map(RemoteRelation.Column::name).toList(),
+ execution.env().isMirrorSession());
         writer = new ReplicaWriter(tables, table, execution);
         for (var column : table.columns()) {
             if (!column.isDropped() && !column.isGenerated() && !columns.contains(column)) {
@@ -72,13 +73,15 @@ public final class TableApplier implements AutoCloseable {
         }
     }
 
-    /// Returns the table's columns with these names. Fails if one is missing or generated.
-    public static List<Column> localColumns(Relation table, String shownName, List<String> names) {
+    /// Returns the table's columns with these names. Fails if one is missing.
+    ///
+    /// @param allowsGenerated whether a generated column counts. Its value is computed here anyway
+    public static List<Column> localColumns(Relation table, String shownName, List<String> names, boolean allowsGenerated) {
         var found = new ArrayList<Column>();
         var missing = new ArrayList<String>();
         for (var name : names) {
             var column = table.column(name);
-            if (column == null || column.isGenerated()) {
+            if (column == null || (column.isGenerated() && !allowsGenerated)) {
                 missing.add('"' + name + '"');
             } else {
                 found.add(column);
@@ -129,7 +132,7 @@ public final class TableApplier implements AutoCloseable {
         checkPrivilege("w");
         var changes = new LinkedHashMap<Integer, @Nullable Object>();
         for (int i = 0; i < values.length; i++) {
-            if (!RemoteRelation.UNCHANGED.equals(values[i])) {
+            if (!RemoteRelation.UNCHANGED.equals(values[i]) && !columns.get(i).isGenerated()) {
                 changes.put(columns.get(i).number(), convert(i, values[i]));
             }
         }
@@ -176,12 +179,18 @@ public final class TableApplier implements AutoCloseable {
                                 + "\" has neither REPLICA IDENTITY index nor PRIMARY KEY and"
                                 + " published relation does not have REPLICA IDENTITY FULL");
             }
-            return IntStream.range(0, columns.size()).boxed().toList();
+            return wholeRow();
         }
         var key =
                 index.parts().stream()
                         .map(part -> columns.indexOf(table.column(part.column())))
                         .toList();
+        // A deferrable key may have duplicates in mid-transaction, and a generated one may not be sent.
+        if (remote.isIdentityFull()
+                && (table.isDeferrable(index)
+                        || (key.contains(-1) && execution.env().isMirrorSession()))) {
+            return wholeRow();
+        }
         if (key.stream()
                 .anyMatch(i ->
                         i < 0 || !(remote.isIdentityFull() || remote.columns().get(i).isKey()))) {
@@ -192,6 +201,13 @@ public final class TableApplier implements AutoCloseable {
                             + "\"");
         }
         return key;
+    }
+
+    private List<Integer> wholeRow() {
+        return IntStream.range(0, columns.size())
+                .filter(i -> !columns.get(i).isGenerated())
+                .boxed()
+                .toList();
     }
 
     private @Nullable Object convert(int place, @Nullable Object sent) {

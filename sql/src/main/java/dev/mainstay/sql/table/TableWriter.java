@@ -83,7 +83,9 @@ final class TableWriter {
             generatedColumns[count] = column.getKey();
             generated[count++] = LargeValues.compile(column.getValue(), execution);
         }
-        addChecks(rules.checks(), execution);
+        if (!execution.env().isMirrorSession()) {
+            addChecks(rules.checks(), execution);
+        }
     }
 
     /// Puts the valid btrees first, so that a duplicate key is reported before an exclusion.

@@ -97,7 +97,7 @@ public final class SubscriptionDdl {
         checkDistinct(statement.publications());
         var defaults =
                 new Subscription.Options(
-                        options.isOn("enabled", connects), false, false, false, "off");
+                        options.isOn("enabled", connects), false, false, false, "off", false);
         var draft =
                 new SubscriptionDraft(
                         new Subscription(

@@ -17,6 +17,7 @@ final class SubscriptionDraft {
     boolean isStreaming;
     boolean disablesOnError;
     String synchronousCommit;
+    boolean isMirror;
     long cluster;
 
     SubscriptionDraft(Subscription before) {
@@ -31,6 +32,7 @@ final class SubscriptionDraft {
         isStreaming = before.options().isStreaming();
         disablesOnError = before.options().disablesOnError();
         synchronousCommit = before.options().synchronousCommit();
+        isMirror = before.options().isMirror();
         cluster = before.cluster();
     }
 
@@ -44,7 +46,7 @@ final class SubscriptionDraft {
                 slot,
                 publications,
                 new Subscription.Options(
-                        isEnabled, isBinary, isStreaming, disablesOnError, synchronousCommit),
+                        isEnabled, isBinary, isStreaming, disablesOnError, synchronousCommit, isMirror),
                 cluster,
                 before.version() + 1);
     }

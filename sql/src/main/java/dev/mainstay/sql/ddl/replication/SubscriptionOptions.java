@@ -20,7 +20,7 @@ import java.util.Set;
 /// `parse_subscription_options`.
 final class SubscriptionOptions {
     static final Set<String> OF_SET =
-            Set.of("slot_name", "synchronous_commit", "binary", "streaming", "disable_on_error");
+            Set.of("slot_name", "synchronous_commit", "binary", "streaming", "disable_on_error", "mirror");
     static final Set<String> OF_CREATE =
             Set.of(
                     "connect",
@@ -32,7 +32,8 @@ final class SubscriptionOptions {
                     "synchronous_commit",
                     "binary",
                     "streaming",
-                    "disable_on_error");
+                    "disable_on_error",
+                    "mirror");
 
     private static final Set<String> TEXTS = Set.of("slot_name", "synchronous_commit", "lsn");
     private static final String NONE = "none";
@@ -147,6 +148,7 @@ final class SubscriptionOptions {
         draft.isBinary = isOn("binary", draft.isBinary);
         draft.isStreaming = isOn("streaming", draft.isStreaming);
         draft.disablesOnError = isOn("disable_on_error", draft.disablesOnError);
+        draft.isMirror = isOn("mirror", draft.isMirror);
         draft.synchronousCommit = texts.getOrDefault("synchronous_commit", draft.synchronousCommit);
     }
 

@@ -57,7 +57,8 @@ public final class Truncate {
         }
         if (statement.behavior() == DropBehavior.CASCADE) {
             addReferencing();
-        } else {
+        } else if (!ddl.context.env().isMirrorSession()) {
+            // A mirror's publisher has checked, and names no partitioned or unlogged table.
             checkReferences(statement);
         }
         for (var table : tables.values()) {

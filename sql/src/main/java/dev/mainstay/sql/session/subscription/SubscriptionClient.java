@@ -9,15 +9,22 @@ import org.jspecify.annotations.Nullable;
 
 /// The client of a [SubscriptionSession]. It supplies the data of COPY, and discards all results.
 public final class SubscriptionClient extends DiscardingClient {
+    private final boolean isMirror;
     private final Runnable onTerminate;
     private final Consumer<Notice> onNotice;
 
     /// The data of the next COPY.
     @Nullable CopySource rows;
 
-    SubscriptionClient(Runnable onTerminate, Consumer<Notice> onNotice) {
+    SubscriptionClient(boolean isMirror, Runnable onTerminate, Consumer<Notice> onNotice) {
+        this.isMirror = isMirror;
         this.onTerminate = onTerminate;
         this.onNotice = onNotice;
+    }
+
+    @Override
+    public boolean isMirror() {
+        return isMirror;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session.subscription;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
@@ -21,6 +23,7 @@ import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +79,7 @@ public final class SubscriptionSession implements AutoCloseable {
         if (owner == null) {
             throw altered();
         }
-        client = new SubscriptionClient(onTerminate, onNotice);
+        client = new SubscriptionClient(subscription.options().isMirror(), onTerminate, onNotice);
         session =
                 node.open(
                         new Login(
@@ -87,6 +90,9 @@ public final class SubscriptionSession implements AutoCloseable {
                         ConnectionSlots.Kind.INTERNAL);
         context = session.context();
         SETTINGS.forEach(context.settings::setDefault);
+        if (subscription.options().isMirror()) {
+            context.settings.setDefault("search_path", searchPathOf(catalog));
+        }
         context.settings.setDefault("application_name", subscription.name());
         // Only what a majority has may be confirmed to the publisher, so no commit is asynchronous.
         var level = subscription.options().synchronousCommit();
@@ -95,6 +101,18 @@ public final class SubscriptionSession implements AutoCloseable {
         changes = new SubscriptionChanges(context, tables);
         status = new SubscriptionStatus(subscription.oid(), session.processId());
         node.subscriptions.put(session.processId(), status);
+    }
+
+    /// Returns the database's search path, on which the functions of indexes and generated columns
+    /// may rely.
+    private static String searchPathOf(CatalogView catalog) {
+        return catalog.objects(CatalogPrefix.ROLE_SETTINGS).stream()
+                .filter(RoleSettings.class::isInstance)
+                .map(RoleSettings.class::cast)
+                .filter(found -> found.role() == 0 && found.database() == catalog.databaseOid())
+                .map(found -> found.values().getOrDefault("search_path", "public"))
+                .findAny()
+                .orElse("public");
     }
 
     public TempDirectory tempDirectory() {
@@ -181,7 +199,7 @@ public final class SubscriptionSession implements AutoCloseable {
             if (table.oid() != oid) {
                 throw altered();
             }
-            TableApplier.localColumns(table, name.schema() + "." + name.name(), columns);
+            TableApplier.localColumns(table, name.schema() + "." + name.name(), columns, false);
             store().putTable(oid, lsn);
         });
         var list = columns.stream().map(IdentifierQuoting::quote).collect(Collectors.joining(", "));
