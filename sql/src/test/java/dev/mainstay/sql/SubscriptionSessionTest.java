@@ -298,7 +298,9 @@ class SubscriptionSessionTest {
     @Test
     void aMirror_computesGeneratedColumns_withTheDatabasesSearchPath_whetherTheyAreSentOrNot() {
         ask("create schema lib; create function lib.two() returns int immutable return 2");
-        ask("create function twice(n int) returns int immutable language plpgsql as 'begin return two() * n; end'");
+        ask(
+                "create function twice(n int) returns int immutable language plpgsql as 'begin"
+                        + " return two() * n; end'");
         ask("create table u (n int, g int generated always as (twice(n)) stored primary key)");
         ask("alter database postgres set search_path = lib; alter subscription s set (mirror)");
 
@@ -345,7 +347,8 @@ class SubscriptionSessionTest {
                     jsonpath | $."a"       | $."b"
                     pair     | (1,[])      | (1,{})
                     """)
-    void underIdentityFull_aValueWithoutEquality_findsItsRow(String type, String one, String other) {
+    void underIdentityFull_aValueWithoutEquality_findsItsRow(
+            String type, String one, String other) {
         ask("create type pair as (n int, j json); create table u (v " + type + ")");
         var remote = withFullIdentity("v");
 

@@ -44,7 +44,12 @@ public final class PostgresServers implements AutoCloseable {
     }
 
     /// Finds PostgreSQL's server programs, which Debian and others install outside the `PATH`.
+    /// `-Dpostgres.programs` names the folder of another version.
     private static Path programs() throws IOException {
+        var chosen = System.getProperty("postgres.programs");
+        if (chosen != null) {
+            return Path.of(chosen);
+        }
         var found = new ArrayList<Path>();
         for (var parent : List.of("/usr/lib/postgresql", "/usr/pgsql-15", "/usr/local/pgsql")) {
             var folder = Path.of(parent);

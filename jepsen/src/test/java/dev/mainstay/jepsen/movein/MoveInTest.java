@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `mainstay move-in` between a real PostgreSQL and a cluster. `-Dnodes`, and pgbench's `-Dscale`
-/// and `-Drate`, set the size.
+/// and `-Drate`, set the size. For another version of PostgreSQL, give `-Dpostgres.programs`, and
+/// put its pg_dump on the `PATH`.
 @Tag("blackbox")
 @Tag("long")
 @Tag("replication")
@@ -47,6 +48,40 @@ class MoveInTest {
             "SELECT slot_name FROM pg_replication_slots WHERE database = current_database()"
                     + " UNION ALL SELECT pubname FROM pg_publication WHERE pubname ~ 'move_in'";
 
+    /// All of it is legal on the source, and none of it may harm the source or stop the copy.
+    private static final String AWKWARD_SCHEMA =
+            """
+            CREATE TABLE shop (id int PRIMARY KEY); INSERT INTO shop VALUES (1);
+            CREATE TABLE sale (id int PRIMARY KEY, shop int REFERENCES shop) PARTITION BY RANGE (id);
+            CREATE TABLE sale_1 PARTITION OF sale FOR VALUES FROM (0) TO (10);
+            CREATE TABLE sale_2 PARTITION OF sale DEFAULT; INSERT INTO sale VALUES (1, 1);
+            CREATE TABLE owner (id int PRIMARY KEY); CREATE DOMAIN small AS int;
+            CREATE FUNCTION is_fine(int) RETURNS bool IMMUTABLE RETURN true;
+            CREATE TABLE old_rows (id int PRIMARY KEY, n int, s small, a small[], owner int,
+                m int CHECK (is_fine(m)), CHECK (id > 0));
+            INSERT INTO old_rows VALUES (1, -1, 99, '{99}', 7, 1), (2, -1, 1, '{}', 7, -1);
+            ALTER TABLE old_rows ADD CHECK (n > 0) NOT VALID,
+                ADD FOREIGN KEY (owner) REFERENCES owner NOT VALID;
+            ALTER DOMAIN small ADD CHECK (VALUE < 9) NOT VALID;
+            CREATE OR REPLACE FUNCTION is_fine(int) RETURNS bool IMMUTABLE RETURN $1 > 0;
+            CREATE FUNCTION fold(text) RETURNS text IMMUTABLE RETURN lower($1);
+            CREATE FUNCTION key_of(text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+                AS 'BEGIN RETURN fold($1); END';
+            CREATE TABLE named (name text PRIMARY KEY); CREATE INDEX ON named (key_of(name));
+            CREATE TABLE doubled (n int, twice int GENERATED ALWAYS AS (2 * n) STORED);
+            CREATE TABLE computed_key (n int, id int GENERATED ALWAYS AS (-n) STORED PRIMARY KEY);
+            CREATE TABLE shifted (id int PRIMARY KEY DEFERRABLE, v text);
+            CREATE TABLE documents (n int, j json);
+            ALTER TABLE doubled REPLICA IDENTITY FULL; ALTER TABLE shifted REPLICA IDENTITY FULL;
+            ALTER TABLE computed_key REPLICA IDENTITY FULL;
+            ALTER TABLE documents REPLICA IDENTITY FULL;
+            CREATE TABLE appended (n int NOT NULL); CREATE UNIQUE INDEX gone ON appended (n);
+            ALTER TABLE appended REPLICA IDENTITY USING INDEX gone; DROP INDEX gone;
+            INSERT INTO doubled VALUES (1); INSERT INTO computed_key VALUES (1), (2);
+            INSERT INTO shifted VALUES (1, 'a'), (2, 'b'), (3, 'c'); INSERT INTO named VALUES ('A');
+            INSERT INTO documents VALUES (1, '[1]'), (1, '[ 1]'); INSERT INTO appended VALUES (1)
+            """;
+
     @SuppressWarnings("NullAway.Init")
     private static PostgresServers postgres;
 
@@ -55,7 +90,13 @@ class MoveInTest {
 
     @BeforeAll
     static void start() throws IOException {
-        postgres = PostgresServers.start(0, "wal_level=logical");
+        // The timer of authentication_timeout also ends a post_auth_delay.
+        postgres =
+                PostgresServers.start(
+                        0,
+                        "wal_level=logical",
+                        "max_prepared_transactions=2",
+                        "authentication_timeout=600");
         cluster = MainstayCluster.startCalm(Integer.getInteger("nodes", 3));
     }
 
@@ -90,6 +131,7 @@ class MoveInTest {
         }
 
         System.out.printf("the client's longest wait for a commit: %.2f s%n", probe.gapMax / 1e9);
+        move.openSourceToRead();
         var balances = move.onSource(BALANCES);
         assertThat(move.onTarget(BALANCES)).isEqualTo(balances).containsOnly(balances.getFirst());
         assertThat(move.onTarget("SELECT count(*) > 0 FROM pgbench_history")).containsExactly("t");
@@ -176,6 +218,7 @@ class MoveInTest {
 
         move.succeeds("--cut-over", "--leave-out", "A b.by_key", "--leave-out", "public.cache");
 
+        move.openSourceToRead();
         for (var query :
                 List.of(
                         "SELECT rolpassword FROM pg_authid WHERE rolname = 'ann'",
@@ -208,16 +251,11 @@ class MoveInTest {
         move.onSource("ALTER TABLE log ALTER n SET NOT NULL");
         assertThat(move.fails("--cut-over")).contains("has changed since the move began");
         move.onSource("ALTER TABLE log ALTER n DROP NOT NULL");
-        // The cut-over spares the sessions with its own name, so this lock outlasts it.
-        try (var writer =
-                        connect(
-                                "127.0.0.1:" + postgres.port(0),
-                                "refused",
-                                "&ApplicationName=mainstay+move-in");
-                var statement = writer.createStatement()) {
-            statement.execute("BEGIN; LOCK log IN ROW EXCLUSIVE MODE");
-            assertThat(move.fails("--cut-over", "--max-pause", "1")).contains("takes writes again");
-        }
+        move.onSource("BEGIN; INSERT INTO log VALUES (5); PREPARE TRANSACTION 'promised'");
+        assertThat(move.fails("--cut-over", "--max-pause", "1"))
+                .contains("the prepared transaction 'promised' is open")
+                .doesNotContain("Stopping the writes");
+        move.onSource("ROLLBACK PREPARED 'promised'");
         move.onSource("UPDATE log SET n = 2; SELECT pg_stat_force_next_flush()");
         assertThat(move.fails("--cut-over")).contains("public.log: has had updates or deletes");
 
@@ -235,13 +273,210 @@ class MoveInTest {
         move.onTarget("BEGIN READ WRITE; UPDATE b SET v = NULL; COMMIT");
 
         assertThat(move.fails("--cut-over"))
-                .contains("public.a: 1 rows, equal", "public.b: DIFFERENT");
+                .contains(
+                        "public.a: 1 rows, equal", "public.b: DIFFERENT", "ALLOW_CONNECTIONS true");
+        move.openSourceToRead();
         assertThat(move.onSource(LEFT_ON_SOURCE)).isEmpty();
+    }
+
+    @Test
+    void aFinishedMove_closesTheSourceToEverybody_andSaysHowToOpenIt() throws Exception {
+        var move =
+                new Move(
+                        "closed",
+                        """
+                        CREATE TABLE t (id serial PRIMARY KEY);
+                        ALTER ROLE postgres IN DATABASE closed SET default_transaction_read_only = off
+                        """);
+        move.succeeds();
+        String output;
+        try (var idle = move.connectToSource("&ApplicationName=mainstay+move-in");
+                var writer = move.connectToSource("");
+                var replicator =
+                        move.connectToSource("&replication=database&assumeMinServerVersion=10")) {
+            query(writer, "BEGIN; INSERT INTO t DEFAULT VALUES");
+
+            output = move.succeeds("--cut-over");
+
+            for (var session : List.of(idle, writer, replicator)) {
+                assertThatThrownBy(() -> query(session, "SELECT nextval('t_id_seq'); COMMIT"))
+                        .isInstanceOf(SQLException.class);
+            }
+        }
+        assertThat(move.onTarget("INSERT INTO t DEFAULT VALUES RETURNING id")).containsExactly("2");
+        assertThat(move.fails("--cut-over")).contains("is closed", "ALLOW_CONNECTIONS true");
+        assertThat(move.succeeds("--abort")).contains("is closed");
+        assertThatThrownBy(() -> move.onSource("BEGIN READ WRITE; TRUNCATE t; COMMIT"))
+                .hasMessageContaining("not currently accepting connections");
+
+        var opening = output.lines().filter(line -> line.contains("ALTER DATABASE")).toList();
+        query(postgres.port(0), "postgres", opening.getLast());
+        move.onSource("ALTER ROLE postgres IN DATABASE closed RESET ALL");
+        assertThat(move.onSource("INSERT INTO t VALUES (7) RETURNING id")).containsExactly("7");
+    }
+
+    @Test
+    void aPauseThatFailsOrIsInterrupted_endsWithAnOpenSource() throws Exception {
+        var move = new Move("paused", "CREATE TABLE t (id serial PRIMARY KEY)");
+        var insert = "INSERT INTO t DEFAULT VALUES";
+        // This login is admitted, but no view of sessions shows it yet. Each pause waits for it.
+        var login =
+                Thread.startVirtualThread(() ->
+                        assertThatThrownBy(() ->
+                                move.connectToSource("&options=-c+post_auth_delay=2000").close()));
+        var logins = " FROM pg_locks JOIN pg_database d ON d.oid = objid WHERE datname = 'paused'";
+        awaitOnServer("SELECT count(*) > 0" + logins);
+        var isClosed = "SELECT NOT datallowconn FROM pg_database WHERE datname = 'paused'";
+
+        assertThat(move.fails("--cut-over", "--max-pause", "3"))
+                .contains("is still logging in", "takes writes again");
+        move.onSource(insert);
+
+        var interrupted = move.start("--cut-over", "--max-pause", "600");
+        awaitOnServer(isClosed);
+        assertThat(move.fails("--abort")).contains("another mainstay move-in is running");
+        interrupted.destroy();
+        interrupted.waitFor();
+        move.onSource(insert);
+
+        var killed = move.start("--cut-over", "--max-pause", "600");
+        awaitOnServer(isClosed);
+        killed.destroyForcibly().waitFor();
+        query(postgres.port(0), "postgres", "SELECT pg_terminate_backend(pid)" + logins);
+        login.join();
+        assertThat(move.succeeds("--cut-over")).contains("takes writes again", "t: 2 rows, equal");
+    }
+
+    @Test
+    void aRunThatEndedAfterTheSwitch_isCleanedUp_withoutOpeningTheSource() throws Exception {
+        var move = new Move("switched", "CREATE TABLE t (id int PRIMARY KEY)");
+        move.succeeds();
+        var state = move.onTarget("SHOW move_in.state").getFirst().replace("copying", "switched");
+        query(postgres.port(0), "postgres", "ALTER DATABASE switched ALLOW_CONNECTIONS false");
+        move.onTarget(
+                "BEGIN READ WRITE; ALTER DATABASE switched SET move_in.state = '"
+                        + state
+                        + "'; COMMIT");
+
+        assertThat(move.fails()).contains("an earlier run made the cut-over", "is closed");
+
+        assertThatThrownBy(() -> move.onSource("TABLE t")).hasMessageContaining("not currently");
+        assertThat(query(postgres.port(0), "postgres", "SELECT database FROM pg_replication_slots"))
+                .doesNotContain("switched");
+    }
+
+    @Test
+    void anOwnerWhoIsNoSuperuser_endsTheSessionsOfOthers_orNamesThem() throws Exception {
+        var move =
+                new Move(
+                        "owned",
+                        """
+                        CREATE ROLE mover LOGIN REPLICATION IN ROLE pg_signal_backend;
+                        CREATE ROLE clerk LOGIN; ALTER DATABASE owned OWNER TO mover;
+                        CREATE SEQUENCE hidden; SET ROLE mover; CREATE TABLE t AS SELECT 1 AS n;
+                        ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY
+                        """);
+        move.user = "mover";
+        assertThat(move.fails("--check"))
+                .contains(
+                        "public.t: role mover needs BYPASSRLS", "hidden: role mover needs SELECT");
+        move.onSource("ALTER ROLE mover BYPASSRLS; GRANT SELECT ON hidden TO mover");
+
+        try (var clerk = move.connectToSource("&user=clerk")) {
+            try (var _ = move.connectToSource("")) {
+                assertThat(move.fails("--cut-over", "--max-pause", "1"))
+                        .contains("only a superuser can end the session");
+            }
+            assertThat(query(clerk, "SELECT current_user")).containsExactly("clerk");
+
+            assertThat(move.succeeds("--cut-over")).contains("public.t: 1 rows, equal");
+
+            assertThatThrownBy(() -> query(clerk, "SELECT 1")).isInstanceOf(SQLException.class);
+        }
+    }
+
+    @Test
+    void rowsThatBreakTheirConstraints_andUnusualIdentities_move_whileTheSourceTakesUpdates()
+            throws Exception {
+        var move = new Move("awkward", AWKWARD_SCHEMA);
+        move.succeeds();
+
+        move.onSource(
+                """
+                UPDATE old_rows SET n = 5 WHERE id = 1; UPDATE doubled SET n = n + 1;
+                UPDATE computed_key SET n = n + 10; UPDATE shifted SET id = id + 1;
+                UPDATE documents SET n = 2 WHERE j::text = '[ 1]'; INSERT INTO appended VALUES (2);
+                INSERT INTO named VALUES ('B'); TRUNCATE shop CASCADE; INSERT INTO shop VALUES (2);
+                INSERT INTO sale VALUES (1, 2), (2, 2); UPDATE sale SET id = 11 WHERE id = 1
+                """);
+
+        assertThat(move.succeeds("--cut-over")).contains("All checksums agree");
+        move.openSourceToRead();
+        var checks =
+                "SELECT conname || ' ' || convalidated FROM pg_constraint"
+                        + " WHERE contype IN ('c', 'f') AND conname ~ '^(old|small)' ORDER BY 1";
+        assertThat(move.onTarget(checks)).hasSize(5).isEqualTo(move.onSource(checks));
+        assertThatThrownBy(() -> move.onTarget("UPDATE old_rows SET n = n"))
+                .hasMessageContaining("violates check constraint");
+    }
+
+    @Test
+    void aTableThatIsCreatedAgainOrLosesItsIdentity_stopsTheMove_butNotTheSource()
+            throws Exception {
+        var create = "CREATE TABLE again (id int PRIMARY KEY);";
+        var move = new Move("altered", create + "CREATE TABLE keyed (id int PRIMARY KEY)");
+        move.succeeds();
+
+        move.onSource("DROP TABLE again; " + create + "INSERT INTO again VALUES (1)");
+        assertThat(move.fails("--cut-over")).contains("public.again: is not replicated");
+        move.onSource("ALTER TABLE keyed DROP CONSTRAINT keyed_pkey");
+        assertThat(move.fails()).contains("public.keyed: has lost its replica identity");
+
+        move.onSource("UPDATE keyed SET id = 2");
+        move.succeeds("--abort");
+    }
+
+    @Test
+    void whileTheMoveWaitsForATable_itKeepsNoOtherLocked() throws Exception {
+        var move =
+                new Move(
+                        "locked",
+                        "CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (LIKE a INCLUDING"
+                                + " ALL)");
+        Process running;
+        try (var holder = move.connectToSource("")) {
+            query(holder, "BEGIN; LOCK b IN SHARE UPDATE EXCLUSIVE MODE; SAVEPOINT s; LOCK b");
+            running = move.start("--cut-over");
+            // First pg_dump waits, and then the publication.
+            for (var mode : List.of("AccessShareLock", "ShareUpdateExclusiveLock")) {
+                awaitOnServer(
+                        "SELECT true FROM pg_locks WHERE NOT granted AND mode = '" + mode + "'");
+                move.onSource("SET lock_timeout = '30s'; TRUNCATE a");
+                query(holder, "ROLLBACK TO s");
+            }
+        }
+        assertThat(running.waitFor()).isZero();
+    }
+
+    private static void awaitOnServer(String condition) {
+        Await.until(
+                condition,
+                Duration.ofMinutes(3),
+                () -> {
+                    try {
+                        return query(postgres.port(0), "postgres", condition).contains("t");
+                    } catch (SQLException e) {
+                        throw new IllegalStateException(e);
+                    }
+                });
     }
 
     /// The move of one database, which the constructor creates on the source.
     private static final class Move {
         private final String database;
+
+        /// The role as which the command logs in to the source.
+        String user = "postgres";
 
         Move(String database, String schema) throws SQLException {
             this.database = database;
@@ -257,6 +492,24 @@ class MoveInTest {
             return query(cluster.sqlPort(0), database, sql);
         }
 
+        Connection connectToSource(String options) throws SQLException {
+            return connect("127.0.0.1:" + postgres.port(0), database, options);
+        }
+
+        void openSourceToRead() throws SQLException {
+            query(
+                    postgres.port(0),
+                    "postgres",
+                    "ALTER DATABASE " + database + " ALLOW_CONNECTIONS true");
+        }
+
+        Process start(String... options) throws IOException {
+            return new ProcessBuilder(line(options))
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        }
+
         String succeeds(String... options) throws IOException {
             return run(0, options);
         }
@@ -265,14 +518,19 @@ class MoveInTest {
             return run(1, options);
         }
 
-        private String run(int exit, String... options) throws IOException {
-            var source = "postgresql://postgres@127.0.0.1:" + postgres.port(0) + "/" + database;
+        private List<String> line(String... options) {
+            var source =
+                    "postgresql://%s@127.0.0.1:%d/%s".formatted(user, postgres.port(0), database);
             var line =
                     new ArrayList<>(
                             List.of(PROGRAM.toAbsolutePath().toString(), "move-in", source));
             line.addAll(List.of("--to", "postgresql://postgres@" + nodes()));
             line.addAll(List.of(options));
-            var ran = ExternalCommand.run(line, Map.of(), "", PATIENCE);
+            return line;
+        }
+
+        private String run(int exit, String... options) throws IOException {
+            var ran = ExternalCommand.run(line(options), Map.of(), "", PATIENCE);
             var output = ran.out() + ran.err();
             assertThat(ran.exit()).as(output).isEqualTo(exit);
             return output;

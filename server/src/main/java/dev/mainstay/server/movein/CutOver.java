@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Moves the writes from the source to the target. Nothing whose time grows with the data runs
-/// while the writes pause: the tables are compared afterwards, on snapshots from the pause.
+/// while the writes pause: the tables are compared afterwards, between the closed source and a
+/// snapshot of the target from the pause.
 final class CutOver {
     /// The pause begins only when the target catches up this quickly.
     private static final Duration LAG_MAX = Duration.ofSeconds(2);
@@ -38,7 +39,9 @@ final class CutOver {
 
     /// Returns the names of the tables that differ.
     List<String> run(MoveState state) {
+        var version = SchemaVersion.of(source);
         var tables = SourceTable.all(source, options.leftOut());
+        checkPublished(tables);
         var schema = options.withoutLeftOut(SchemaDump.read(source));
         if (!SchemaDump.digest(schema).equals(state.schemaDigest())) {
             throw schemaChanged();
@@ -50,15 +53,20 @@ final class CutOver {
         while (replication.catchUp().compareTo(LAG_MAX) > 0) {
             out.accept("The cut-over waits for a lag of less than " + seconds(LAG_MAX) + ".");
         }
+        WritePause.awaitObstacles(source, options.pauseMax());
+        MoveLock.take(target);
         try (var pause = new WritePause(source, out);
                 var snapshot = new SqlConnection(target.address())) {
             snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
             List.of(source, target, snapshot).forEach(one -> one.limitWaits(options.pauseMax()));
+            out.accept(
+                    "If this command is killed now, the source stays closed until the next run. "
+                            + SourceAccess.howToOpen(source.address()));
             out.accept("Stopping the writes on the source.");
             long start = System.nanoTime();
             var deadline = Deadline.in(options.pauseMax());
-            pause.begin(tables, options.pauseMax());
-            drain(tables, deadline);
+            pause.begin(deadline);
+            drain(tables, version, deadline);
             sequences.run();
             snapshot.execute("SELECT count(*) FROM pg_database");
             pause.makePermanent();
@@ -69,22 +77,37 @@ final class CutOver {
                                     sequences.count(),
                                     seconds(Duration.ofNanos(System.nanoTime() - start)),
                                     target.address()));
+            out.accept("The source is closed. " + SourceAccess.howToOpen(source.address()));
             List.of(source, target, snapshot).forEach(one -> one.limitWaits(Duration.ZERO));
-            return compare(tables, pause.snapshot(), snapshot);
+            return compare(tables, snapshot);
         }
     }
 
     /// Waits until the target has every row that the source has.
-    private void drain(List<SourceTable> tables, Deadline deadline) {
+    private void drain(List<SourceTable> tables, String version, Deadline deadline) {
         if (!replication.catchUpBy(deadline)) {
             throw new MoveInFailure(
                     "the target has not caught up within %s: run the command again"
                             .formatted(seconds(options.pauseMax())));
         }
-        if (!SourceTable.all(source, options.leftOut()).equals(tables)) {
-            throw schemaChanged();
+        if (!SchemaVersion.of(source).equals(version)) {
+            throw new MoveInFailure(
+                    "the source's schema has changed during the cut-over, which was not made: run"
+                            + " the command again");
         }
         checkRows(tables);
+    }
+
+    /// Finds the tables that were created during the move. One that was dropped and created again
+    /// does not change the schema's digest.
+    private void checkPublished(List<SourceTable> tables) {
+        var findings = new Findings();
+        for (var table : new Publications(source).unpublished(tables)) {
+            findings.error(
+                    "table " + table.name(),
+                    "is not replicated: it is new, or has changed since the move began");
+        }
+        findings.requireNoErrors(NOT_BEGUN);
     }
 
     private void checkRows(List<SourceTable> tables) {
@@ -123,10 +146,9 @@ final class CutOver {
         }
     }
 
-    private List<String> compare(
-            List<SourceTable> tables, SqlConnection onSource, SqlConnection onTarget) {
+    private List<String> compare(List<SourceTable> tables, SqlConnection snapshot) {
         try {
-            return Checksums.compare(tables, onSource, onTarget, out);
+            return Checksums.compare(tables, source, snapshot, out);
         } catch (MoveInFailure e) {
             throw new MoveInFailure(
                     e.getMessage()
@@ -143,7 +165,9 @@ final class CutOver {
             throw new MoveInFailure(
                     e.getMessage()
                             + "\nThe target may or may not take writes, so the source stays"
-                            + " read-only. Run the command again.");
+                            + " closed. Run the command again, which finds out. Open the source by"
+                            + " hand only if no client can reach the target. "
+                            + SourceAccess.howToOpen(source.address()));
         }
     }
 }

@@ -10,15 +10,23 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks, makes or aborts the move of one database. Each step first asks the servers what an
 /// earlier run has done. Failures are [MoveInFailure]s. One thread uses an instance.
 public final class MoveIn implements AutoCloseable {
-    private static final int OLDEST_VERSION = 150_000;
+    private static final int OLDEST_VERSION = 15;
 
-    /// The advisory lock on the source that keeps a second command away.
-    private static final long LOCK = 0x6d6f76652d696eL;
+    /// The data format from which a subscription can be a mirror.
+    private static final int OLDEST_FORMAT = 4;
+
+    private static final String IS_MAINSTAY =
+            "SELECT count(*) > 0 FROM pg_extension WHERE extname = 'mainstay'";
+
+    private static final String NOT_COMPARED =
+            "an earlier run made the cut-over, and may not have compared all tables. The target"
+                    + " takes the writes, and the move is cleaned up now.";
 
     /// @param leftOut the names of objects that are not moved, as the report shows them
     /// @param pauseMax when the cut-over gives up, and the source takes writes again
@@ -48,29 +56,34 @@ public final class MoveIn implements AutoCloseable {
 
     /// Reports what stands in the way of a move, and leaves both sides as they were.
     public void check() {
+        if (SourceAccess.isClosed(source)) {
+            throw new MoveInFailure(sourceIsClosed());
+        }
         checkServers();
-        if (state() != null) {
+        if (state(source) != null) {
             throw new MoveInFailure("the move has begun already: go on without --check");
         }
-        check(replication());
+        findObstacles();
     }
 
     /// Begins or continues the move, and makes the cut-over if `isCutOverWanted` says so.
     public void run(BooleanSupplier isCutOverWanted) {
+        if (SourceAccess.isClosed(source)) {
+            recoverClosedSource();
+        }
         checkServers();
-        lock();
-        var replication = replication();
-        var state = state();
+        MoveLock.take(source);
+        var replication = replication(source);
+        var state = state(source);
         if (state == null) {
-            check(replication);
+            findObstacles();
             state = copySchema();
         } else if (state.isSwitched()) {
             cleanUp(replication);
             throw new MoveInFailure(
-                    "an earlier run made the cut-over, and ended before it had compared all tables."
-                            + " The target takes the writes, and the move is cleaned up now");
-        } else if (WritePause.isReadOnly(source)) {
-            WritePause.resume(source, out);
+                    NOT_COMPARED + " The source is open: keep all clients away from it.");
+        } else {
+            WritePause.resumeIfReadOnly(source, out);
         }
         replication.start(SourceTable.all(source, options.leftOut()));
         replication.awaitCopy();
@@ -91,64 +104,122 @@ public final class MoveIn implements AutoCloseable {
                     "the target takes the writes, but these tables differed at the cut-over: %s.%nThe source still has their rows."
                             .formatted(String.join(", ", differing)));
         }
-        out.accept("The move is complete. All checksums agree, and the source stays read-only.");
+        out.accept("The move is complete. All checksums agree, and the source stays closed.");
+    }
+
+    /// Opens a source that a run has closed, if that run ended before the target took writes. Else
+    /// cleans up what is left, and fails.
+    private void recoverClosedSource() {
+        try (var access = SourceAccess.connect(source.address())) {
+            var state = stateOfClosedSource(access);
+            if (state == null) {
+                throw new MoveInFailure(sourceIsClosed());
+            }
+            if (state.isSwitched()) {
+                var replication = replication(access.session());
+                replication.stopTarget();
+                replication.dropSlot();
+                MoveState.remove(target);
+                throw new MoveInFailure(NOT_COMPARED + "\n" + sourceIsClosed());
+            }
+            access.openDatabase();
+            out.accept(WritePause.RESUMED);
+        } catch (MoveInFailure e) {
+            throw e.isTransient() ? new MoveInFailure(e.getMessage() + "\n" + sourceIsClosed()) : e;
+        }
+    }
+
+    /// Reads the state, once no other command can change it.
+    private @Nullable MoveState stateOfClosedSource(SourceAccess access) {
+        checkTarget();
+        if (hasDatabase()) {
+            MoveLock.take(target);
+        }
+        return state(access.session());
+    }
+
+    private String sourceIsClosed() {
+        return "%s is closed, as a cut-over leaves it, and the target may have taken writes. %s"
+                .formatted(source.address(), SourceAccess.howToOpen(source.address()));
     }
 
     /// Removes the move from both sides, or from the source alone if the target is unreachable.
     public void abort() {
-        lock();
-        var replication = replication();
-        MoveState state = null;
-        try {
-            checkServers();
-            state = state();
-        } catch (MoveInFailure e) {
-            if (!e.isTransient()) {
-                throw e;
-            }
-            out.accept("Only the source is cleaned up. " + e.getMessage());
+        if (SourceAccess.isClosed(source) && !tryOpenForAbort()) {
+            return;
         }
+        MoveLock.take(source);
+        var replication = replication(source);
+        var state =
+                stateToAbort(() -> {
+                    checkServers();
+                    return state(source);
+                });
         if (state != null) {
-            if (state.isSwitched()) {
-                throw new MoveInFailure("the cut-over is made: run the command without --abort");
-            }
-            if (WritePause.isReadOnly(source)) {
-                WritePause.resume(source, out);
-            }
+            WritePause.resumeIfReadOnly(source, out);
             replication.stopTarget();
             MoveState.remove(target);
             out.accept(
                     "The copy stays in " + target.address() + ". Drop it before you begin again.");
         }
-        replication.cleanSource();
+        replication.dropSlot();
+        new Publications(source).drop();
         out.accept("The source has no slot and no publication of the move.");
-        if (WritePause.isReadOnly(source)) {
+        if (SourceAccess.isReadOnly(source)) {
             out.accept("The source is read-only, and stays so: the target may have taken writes.");
         }
     }
 
-    private Replication replication() {
-        return new Replication(source, target, out);
+    /// Opens the closed source if the target is known to have taken no writes. Else drops the slot,
+    /// which is all that can be done from outside, and returns false.
+    private boolean tryOpenForAbort() {
+        try (var access = SourceAccess.connect(source.address())) {
+            if (stateToAbort(() -> stateOfClosedSource(access)) != null) {
+                access.openDatabase();
+                out.accept(WritePause.RESUMED);
+                return true;
+            }
+            replication(access.session()).dropSlot();
+            out.accept("The source has no slot of the move.\n" + sourceIsClosed());
+            return false;
+        }
+    }
+
+    /// Returns null if there is no move, or if the target is unreachable.
+    private @Nullable MoveState stateToAbort(Supplier<@Nullable MoveState> reader) {
+        try {
+            var state = reader.get();
+            if (state != null && state.isSwitched()) {
+                throw new MoveInFailure("the cut-over is made: run the command without --abort");
+            }
+            return state;
+        } catch (MoveInFailure e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            out.accept("Only the source is cleaned up. " + e.getMessage());
+            return null;
+        }
+    }
+
+    private Replication replication(SqlConnection onSource) {
+        return new Replication(onSource, source.address().database(), target, out);
     }
 
     private void checkServers() {
-        var isMainstay = "SELECT count(*) > 0 FROM pg_extension WHERE extname = 'mainstay'";
-        if (source.isTrue(isMainstay)
-                || Integer.parseInt(source.value("SHOW server_version_num")) < OLDEST_VERSION) {
+        if (source.isTrue(IS_MAINSTAY) || source.majorVersion() < OLDEST_VERSION) {
             throw new MoveInFailure(
                     source.address() + " must be a PostgreSQL of version 15 or newer");
         }
-        if (!cluster.isTrue(isMainstay)) {
+        checkTarget();
+    }
+
+    private void checkTarget() {
+        if (!cluster.isTrue(IS_MAINSTAY)) {
             throw new MoveInFailure(target.address() + " is not a Mainstay: name one with --to");
         }
         if (!cluster.value("SHOW is_superuser").equals("on")) {
             throw new MoveInFailure(target.address() + ": log in as a superuser");
-        }
-    }
-
-    private void lock() {
-        if (!source.isTrue("SELECT pg_try_advisory_lock(" + LOCK + ")")) {
-            throw new MoveInFailure("another mainstay move-in is running for " + source.address());
         }
     }
 
@@ -159,7 +230,7 @@ public final class MoveIn implements AutoCloseable {
             source.close();
         }
         target.close();
-        lock();
+        MoveLock.take(source);
     }
 
     private boolean hasDatabase() {
@@ -168,18 +239,24 @@ public final class MoveIn implements AutoCloseable {
                         + literal(target.address().database()));
     }
 
-    private @Nullable MoveState state() {
+    private @Nullable MoveState state(SqlConnection onSource) {
         var state = hasDatabase() ? MoveState.read(target) : null;
-        if (state != null && !state.source().equals(MoveState.identify(source))) {
+        if (state != null
+                && !state.source()
+                        .equals(MoveState.identify(onSource, source.address().database()))) {
             throw new MoveInFailure(
                     target.address() + " is the target of a move from another source");
         }
         return state;
     }
 
-    private void check(Replication replication) {
+    private void findObstacles() {
         var findings = new Findings();
-        if (replication.isPublished()) {
+        if (!cluster.isTrue(
+                "SELECT min(cluster_format) >= " + OLDEST_FORMAT + " FROM ha.upgrade_status")) {
+            findings.error("target", "must first finish its upgrade to this version");
+        }
+        if (new Publications(source).exist()) {
             findings.error(
                     "source", "has the publications of another move: add --abort to drop them");
         }
@@ -189,7 +266,7 @@ public final class MoveIn implements AutoCloseable {
         } else if (target.isTrue("SELECT count(*) > 0 " + SourceTable.FROM_RELATIONS)) {
             // After a finished move these tables are the application's only current data.
             var advice =
-                    WritePause.isReadOnly(source)
+                    SourceAccess.isReadOnly(source)
                             ? "has tables, and may be in use since an earlier move: name another"
                                     + " with --to"
                             : "has tables: drop it if nothing uses it, or name another with --to";
@@ -248,7 +325,7 @@ public final class MoveIn implements AutoCloseable {
         var state =
                 new MoveState(
                         false,
-                        MoveState.identify(source),
+                        MoveState.identify(source, source.address().database()),
                         SchemaDump.digest(options.withoutLeftOut(schema)));
         state.write(target);
         target.execute("COMMIT");
@@ -259,7 +336,8 @@ public final class MoveIn implements AutoCloseable {
     /// Removes the move after the cut-over. The state goes last, so that a later run can finish.
     private void cleanUp(Replication replication) {
         replication.stopTarget();
-        replication.cleanSource();
+        replication.dropSlot();
+        new Publications(source).drop();
         MoveState.remove(target);
     }
 

@@ -15,10 +15,12 @@ record MoveState(boolean isSwitched, String source, String schemaDigest) {
     private static final String SETTING = "move_in.state";
     private static final String SWITCHED = "switched";
 
-    static String identify(SqlConnection source) {
+    /// @param source a session in any database of the source's server
+    static String identify(SqlConnection source, String database) {
         return source.value(
                 "SELECT system_identifier || '/' || oid FROM pg_control_system(), pg_database"
-                        + " WHERE datname = current_database()");
+                        + " WHERE datname = "
+                        + literal(database));
     }
 
     /// Returns the state of the move into this database, or null if there is none.
@@ -52,7 +54,7 @@ record MoveState(boolean isSwitched, String source, String schemaDigest) {
                         + state
                         + "; "
                         + alter
-                        + WritePause.READ_ONLY
+                        + SourceAccess.READ_ONLY
                         + " TO "
                         + readOnly);
     }

@@ -9,16 +9,10 @@ import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
-/// The publications, the slot and the subscription of a move, and the waiting for them.
-///
-/// Tables without a replica identity have a publication of their own, for inserts only. In a
-/// publication of updates and deletes, the source would refuse these statements to its clients.
+/// The slot and the subscription of a move, and the waiting for them.
 final class Replication {
     private static final String NAME = "mainstay_move_in";
-    private static final String INSERTS = NAME + "_inserts";
     private static final String OUR_SLOT = " FROM pg_replication_slots WHERE slot_name = ";
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration FAST_POLL = Duration.ofMillis(5);
@@ -29,30 +23,24 @@ final class Replication {
 
     private final SqlConnection source;
     private final SqlConnection target;
+    private final Publications publications;
     private final Consumer<String> out;
 
     /// Slots have one namespace for all databases of the source.
     private final String slot;
 
-    Replication(SqlConnection source, SqlConnection target, Consumer<String> out) {
+    /// @param source may be a session in another database, if the slot is only to be dropped
+    /// @param database the name of the source database
+    Replication(SqlConnection source, String database, SqlConnection target, Consumer<String> out) {
         this.source = source;
         this.target = target;
         this.out = out;
+        publications = new Publications(source);
         slot =
                 NAME
                         + "_"
                         + source.value(
-                                "SELECT oid FROM pg_database WHERE datname = current_database()");
-    }
-
-    /// Returns whether an object of the source's schema is one that the move has created.
-    static boolean owns(SchemaStep step) {
-        return step.kind().startsWith("PUBLICATION")
-                && step.sql().matches("(?s)\\w+ PUBLICATION (" + NAME + "|" + INSERTS + ") .*");
-    }
-
-    boolean isPublished() {
-        return source.isTrue("SELECT true FROM pg_publication WHERE pubname = " + literal(NAME));
+                                "SELECT oid FROM pg_database WHERE datname = " + literal(database));
     }
 
     private boolean isSubscribed() {
@@ -68,37 +56,20 @@ final class Replication {
 
     /// Creates whatever an earlier run has not created.
     void start(List<SourceTable> tables) {
+        publications.checkIdentities();
         if (isSubscribed()) {
             return;
         }
-        if (!isPublished()) {
-            source.execute(
-                    "CREATE PUBLICATION %s%s; CREATE PUBLICATION %s%s WITH (publish = 'insert, truncate')"
-                            .formatted(
-                                    NAME,
-                                    list(tables, SourceTable::hasIdentity),
-                                    INSERTS,
-                                    list(tables, table -> !table.hasIdentity())));
-        }
-        dropSlot();
         out.accept("Subscribing. This waits for the transactions that are open on the source.");
+        publications.publish(tables);
+        dropSlot();
         target.execute(
-                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s, %s WITH (slot_name = %s)"
+                "CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s WITH (slot_name = %s, mirror)"
                         .formatted(
                                 NAME,
                                 literal(source.address().withPassword()),
-                                NAME,
-                                INSERTS,
+                                Publications.NAMES,
                                 literal(slot)));
-    }
-
-    private static String list(List<SourceTable> tables, Predicate<SourceTable> test) {
-        var names =
-                tables.stream()
-                        .filter(table -> table.isLogged() && test.test(table))
-                        .map(table -> "ONLY " + table.sql())
-                        .collect(Collectors.joining(", "));
-        return names.isEmpty() ? "" : " FOR TABLE " + names;
     }
 
     /// Shows the progress until all tables are copied.
@@ -178,6 +149,7 @@ final class Replication {
                 error = subscriptionError();
                 if (nextProgress.hasPassed()) {
                     nextProgress = Deadline.in(PROGRESS_EVERY);
+                    publications.checkIdentities();
                     showProgress.run();
                 }
             } catch (MoveInFailure e) {
@@ -223,12 +195,7 @@ final class Replication {
         }
     }
 
-    void cleanSource() {
-        dropSlot();
-        source.execute("DROP PUBLICATION IF EXISTS " + NAME + ", " + INSERTS);
-    }
-
-    private void dropSlot() {
+    void dropSlot() {
         for (int attempt = 1; ; attempt++) {
             try {
                 source.execute(

@@ -2,12 +2,14 @@ package dev.mainstay.server.movein;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.support.Deadline;
 import dev.mainstay.support.MessageDigests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,11 +28,19 @@ final class SchemaDump {
 
     private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
 
+    /// While pg_dump waits for a table, it holds its locks on the others. These would stall the
+    /// application's TRUNCATE or DDL, and everybody who queues behind it. So pg_dump soon gives up,
+    /// and begins again after a pause.
+    private static final Duration LOCK_WAIT = Duration.ofMillis(500);
+
+    private static final Duration LOCK_PAUSE = Duration.ofSeconds(2);
+    private static final Duration LOCKED_MAX = Duration.ofMinutes(1);
+
     private SchemaDump() {}
 
     /// Returns the objects in an order in which they can be created, without those of the move.
     static List<SchemaStep> read(SqlConnection source) {
-        int major = Integer.parseInt(source.value("SHOW server_version_num")) / 10_000;
+        int major = source.majorVersion();
         var command =
                 new ProcessBuilder(
                         program(major),
@@ -38,16 +48,33 @@ final class SchemaDump {
                         "--encoding=UTF8",
                         "--no-tablespaces",
                         "--no-subscriptions",
+                        "--lock-wait-timeout=" + LOCK_WAIT.toMillis(),
                         "--no-password",
                         "--dbname=" + source.address().withoutPassword());
         var environment = command.environment();
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGOPTIONS", "-c standard_conforming_strings=on");
         source.address().password().ifPresent(password -> environment.put("PGPASSWORD", password));
-        try {
-            return split(run(command)).stream().filter(step -> !Replication.owns(step)).toList();
-        } catch (IOException e) {
-            throw new MoveInFailure("pg_dump failed: " + e.getMessage());
+        return split(dump(command)).stream().filter(step -> !Publications.owns(step)).toList();
+    }
+
+    private static String dump(ProcessBuilder command) {
+        var deadline = Deadline.in(LOCKED_MAX);
+        while (true) {
+            try {
+                return run(command);
+            } catch (IOException e) {
+                var message = String.valueOf(e.getMessage());
+                // The server may translate its reason, so only a failed statement can be told.
+                if (!message.contains("LOCK TABLE") || message.contains("permission denied")) {
+                    throw new MoveInFailure("pg_dump failed: " + message);
+                }
+                if (!deadline.park(LOCK_PAUSE)) {
+                    throw new MoveInFailure(
+                            "a table of the source stays locked exclusively: run the command again"
+                                    + " later");
+                }
+            }
         }
     }
 

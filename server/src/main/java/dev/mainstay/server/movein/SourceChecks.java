@@ -5,7 +5,7 @@ import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.kind.RoutineKind;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Finds what a trial of the schema does not show: settings and privileges that replication needs,
 /// data that it does not carry, and behaviour that differs on the target. It only reads.
@@ -37,6 +37,31 @@ final class SourceChecks {
             ORDER BY 1, 2
             """;
 
+    /// Each table and sequence, with what the user lacks to move it.
+    private static final String PRIVILEGES =
+            """
+            SELECT CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END, nspname || '.' || relname,
+                CASE WHEN relkind = 'r' AND NOT pg_has_role(relowner, 'usage')
+                        THEN 'must own it, to publish it'
+                    WHEN NOT (has_table_privilege(c.oid, 'select')
+                            AND has_schema_privilege(n.oid, 'usage'))
+                        THEN 'needs SELECT on it, and USAGE on its schema'
+                    WHEN row_security_active(c.oid) THEN 'needs BYPASSRLS, to read all its rows' END
+            """
+                    + SourceTable.FROM_RELATIONS
+                    + "AND relkind IN ('r', 'S') ORDER BY 2";
+
+    /// The generated columns that call a function of the user's, which may have been replaced.
+    private static final String GENERATED_BY_USER =
+            """
+            SELECT DISTINCT format('%s.%I', adrelid::regclass, attname)
+            FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum),
+                regexp_matches(adbin::text, ':(?:op)?funcid (\\d+)', 'g') called
+            WHERE attgenerated <> '' AND called[1]::oid >= 16384 AND NOT EXISTS (SELECT FROM pg_depend
+                WHERE classid = 'pg_proc'::regclass AND objid = called[1]::oid AND deptype = 'e')
+            ORDER BY 1
+            """;
+
     private final SqlConnection source;
     private final Findings findings;
 
@@ -48,11 +73,14 @@ final class SourceChecks {
     /// Checks everything, before a move begins.
     void checkAll(List<SourceTable> tables) {
         checkServer();
-        checkPrivileges(tables);
+        checkOtherClients();
+        checkPrivileges();
+        checkTablePrivileges(tables);
         checkLocale();
         checkRows(tables);
         checkObjects(tables);
         checkCalls();
+        checkGeneratedColumns();
     }
 
     private void checkServer() {
@@ -64,11 +92,34 @@ final class SourceChecks {
         }
         checkRoom("max_replication_slots", "pg_replication_slots");
         checkRoom("max_wal_senders", "pg_stat_replication");
-        if (WritePause.isReadOnly(source)) {
+        if (SourceAccess.isReadOnly(source)) {
             findings.error(
                     "database " + source.address().database(),
                     "has default_transaction_read_only set, as a finished move leaves it: reset"
                             + " it to move the database again");
+        }
+    }
+
+    /// Finds the clients that a move would disturb, or that would hold it up.
+    private void checkOtherClients() {
+        if (source.value("SHOW synchronous_standby_names").contains("*")) {
+            findings.error(
+                    "synchronous_standby_names",
+                    "has *, so the target would count as a synchronous standby: name the standbys");
+        }
+        for (var slot :
+                source.column(
+                        "SELECT slot_name FROM pg_replication_slots"
+                                + " WHERE database = current_database() AND NOT temporary")) {
+            findings.warning(
+                    "replication slot " + slot,
+                    "not copied, and its consumer cannot connect to the source after the cut-over");
+        }
+        for (var name :
+                source.column(
+                        "SELECT gid FROM pg_prepared_xacts WHERE prepared < now() - interval '1"
+                                + " min'")) {
+            findings.warning("prepared transaction " + name, "the copy waits until it ends");
         }
     }
 
@@ -79,8 +130,8 @@ final class SourceChecks {
         }
     }
 
-    private void checkPrivileges(List<SourceTable> tables) {
-        var user = "role " + source.value("SELECT current_user");
+    private void checkPrivileges() {
+        var user = user();
         try {
             source.address().connect(true).close();
         } catch (MoveInFailure | SQLException e) {
@@ -92,13 +143,33 @@ final class SourceChecks {
             findings.error(
                     user, "must own the database and be in pg_signal_backend, to stop the writes");
         }
-        var owned =
-                Set.copyOf(
-                        source.column(
-                                "SELECT oid FROM pg_class WHERE pg_has_role(relowner, 'usage')"));
-        tables.stream()
-                .filter(table -> !owned.contains(Long.toString(table.oid())))
-                .forEach(table -> findings.error(of(table), user + " must own it, to publish it"));
+        if (!source.isTrue("SELECT has_database_privilege(current_database(), 'create')")) {
+            findings.error(user, "needs CREATE on the database, to create publications");
+        }
+        try {
+            SourceAccess.connect(source.address()).close();
+        } catch (MoveInFailure e) {
+            findings.error(
+                    user,
+                    "must be able to connect to another database, postgres or template1, to close"
+                            + " the source: "
+                            + e.reason());
+        }
+    }
+
+    private void checkTablePrivileges(List<SourceTable> tables) {
+        var user = user();
+        var moved = tables.stream().map(SourceTable::name).collect(Collectors.toSet());
+        for (var row : source.rows(PRIVILEGES)) {
+            if (!row.get(2).isEmpty()
+                    && (row.get(0).equals("sequence") || moved.contains(row.get(1)))) {
+                findings.error(row.get(0) + " " + row.get(1), user + " " + row.get(2));
+            }
+        }
+    }
+
+    private String user() {
+        return "role " + source.value("SELECT current_user");
     }
 
     private void checkLocale() {
@@ -205,6 +276,15 @@ final class SourceChecks {
                         row.getFirst().replace("rule _RETURN on ", ""),
                         "calls " + candidates.getFirst().name() + "(), which is not supported");
             }
+        }
+    }
+
+    private void checkGeneratedColumns() {
+        for (var name : source.column(GENERATED_BY_USER)) {
+            findings.warning(
+                    "column " + name,
+                    "is computed anew. If its function has changed since a row was written, update"
+                            + " that row first, or the table's checksum will differ");
         }
     }
 

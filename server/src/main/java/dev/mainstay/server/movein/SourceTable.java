@@ -21,14 +21,27 @@ record SourceTable(
                     WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
             """;
 
+    /// Whether the table `c` has a replica identity that can be published. Only version 18 and
+    /// later send a key's generated columns. The expression locks no table.
+    static final String HAS_IDENTITY =
+            """
+            (relreplident = 'f' OR EXISTS (SELECT FROM pg_index
+                WHERE indrelid = c.oid AND indisvalid AND indimmediate
+                    AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END
+                    AND (current_setting('server_version_num')::int >= 180000
+                        OR NOT EXISTS (SELECT FROM pg_attribute
+                            WHERE attrelid = c.oid AND attgenerated <> ''
+                                AND attnum = ANY (indkey[0:indnkeyatts - 1])))))
+            """;
+
     private static final String TABLES =
             """
             SELECT c.oid, nspname || '.' || relname, format('%I.%I', nspname, relname),
                 (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute
                     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped),
                 relpersistence = 'p',
-                relreplident = 'f' OR pg_get_replica_identity_index(c.oid) IS NOT NULL
             """
+                    + HAS_IDENTITY
                     + FROM_RELATIONS
                     + "AND relkind = 'r' ORDER BY 2";
 

@@ -27,7 +27,9 @@ final class SqlConnection implements AutoCloseable {
             SET idle_in_transaction_session_timeout = 0; SET row_security = off;
             SET search_path = ''; SET standard_conforming_strings = on;
             SET DateStyle = 'ISO, MDY'; SET IntervalStyle = postgres; SET TimeZone = 'UTC';
-            SET extra_float_digits = 3; SET bytea_output = hex; SET lc_monetary = 'C'
+            SET extra_float_digits = 3; SET bytea_output = hex; SET lc_monetary = 'C';
+            SELECT set_config('transaction_timeout', '0', false)
+            WHERE current_setting('transaction_timeout', true) IS NOT NULL
             """;
 
     private final ServerAddress address;
@@ -90,6 +92,10 @@ final class SqlConnection implements AutoCloseable {
 
     boolean isTrue(String sql) {
         return value(sql).equals("t");
+    }
+
+    int majorVersion() {
+        return Integer.parseInt(value("SHOW server_version_num")) / 10_000;
     }
 
     /// Returns the value that ALTER DATABASE … SET has given a setting, or the empty text.

@@ -1,83 +1,135 @@
 package dev.mainstay.server.movein;
 
 import static dev.mainstay.server.movein.SqlConnection.identifier;
-import static dev.mainstay.server.movein.SqlConnection.literal;
 
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /// Stops the writes on the source. They begin again when the pause is closed or the process is
 /// interrupted, unless [#makePermanent] was called.
 ///
-/// The database becomes read-only by default, and its sessions are ended, so that clients notice. A
-/// client can override that default. So the snapshot's transaction also locks all tables.
+/// The database refuses new sessions ([SourceAccess]), and all others but ours are ended. After
+/// that nothing can change a row, a sequence or a definition, so the pause needs neither locks nor
+/// a snapshot.
 final class WritePause implements AutoCloseable {
-    static final String READ_ONLY = "default_transaction_read_only";
+    static final String RESUMED = "The source takes writes again.";
 
-    private static final String QUERY_CANCELED = "57014";
-    private static final String END_SESSIONS =
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname ="
-                + " current_database() AND backend_type = 'client backend' AND application_name <> "
-                    + literal(SqlConnection.APPLICATION_NAME);
+    private static final Duration POLL = Duration.ofMillis(10);
+
+    /// How long the source may take to restart, before it is left closed.
+    private static final Duration REOPEN_MAX = Duration.ofSeconds(10);
+
+    /// The other sessions, and whether we may end each. Autovacuum has no user, and a WAL sender
+    /// that streams a slot does not write. `backend_type` is hidden from ordinary roles.
+    private static final String SESSIONS =
+            """
+            (SELECT pid, usename,
+                    current_setting('is_superuser')::bool OR rolsuper IS NOT TRUE AS can_end
+                FROM pg_stat_activity LEFT JOIN pg_roles r ON r.oid = usesysid
+                WHERE datname = current_database() AND usesysid IS NOT NULL
+                    AND pid <> pg_backend_pid()
+                    AND pid NOT IN (SELECT pid FROM pg_stat_replication
+                        JOIN pg_replication_slots ON active_pid = pid WHERE NOT temporary)) sessions
+            """;
+
+    /// The sessions that are logging in. They may have been admitted before the database was
+    /// closed, and hold this lock until `pg_stat_activity` shows them.
+    private static final String LOGINS =
+            """
+            SELECT format('the process %s is still logging in', pid) FROM pg_locks
+            WHERE locktype = 'object' AND classid = 'pg_database'::regclass
+                AND mode = 'RowExclusiveLock'
+                AND objid = (SELECT oid FROM pg_database WHERE datname = current_database())
+            """;
+
+    private static final String PREPARED =
+            """
+            SELECT format('the prepared transaction %L is open: commit it or roll it back', gid)
+            FROM pg_prepared_xacts WHERE database = current_database()
+            """;
+
+    private static final String SUPERUSERS =
+            "SELECT format('only a superuser can end the session %s of %I: close it', pid, usename)"
+                    + " FROM "
+                    + SESSIONS
+                    + " WHERE NOT can_end";
 
     private final SqlConnection source;
-    private final SqlConnection snapshot;
     private final Consumer<String> out;
     private final Thread onExit = new Thread(this::undo, "move-in-resume");
 
-    /// Both guarded by this.
-    private boolean mustResume;
+    /// All guarded by this. The session is opened ahead, while the server has room for it.
+    private final SourceAccess access;
 
+    private boolean mustResume;
     private boolean isOver;
 
     WritePause(SqlConnection source, Consumer<String> out) {
         this.source = source;
         this.out = out;
-        snapshot = new SqlConnection(source.address());
+        access = SourceAccess.connect(source.address());
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
-    static boolean isReadOnly(SqlConnection source) {
-        return !source.databaseSetting(READ_ONLY).isEmpty();
+    /// Waits for the prepared transactions and sessions that a pause could not end, so that the
+    /// application is not disturbed in vain.
+    static void awaitObstacles(SqlConnection source, Duration limit) {
+        var query = PREPARED + " UNION ALL " + SUPERUSERS;
+        var left = new ArrayList<>(source.column(query));
+        Deadline.in(limit)
+                .awaitUninterruptibly(
+                        POLL,
+                        () -> {
+                            left.retainAll(source.column(query));
+                            return left.isEmpty();
+                        });
+        requireNone(left);
     }
 
-    /// Stops the writes, and takes a snapshot that has all of them.
-    void begin(List<SourceTable> tables, Duration limit) {
-        snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    /// Stops the writes, and returns when the last writer is gone.
+    void begin(Deadline deadline) {
         synchronized (this) {
             requireNotOver();
             mustResume = true;
-            source.execute(alter(source, "on"));
+            access.closeDatabase();
         }
-        source.execute(END_SESSIONS);
-        if (!tables.isEmpty()) {
-            lock(tables, limit);
-        }
-        snapshot.execute("SET LOCAL statement_timeout = 0; SELECT 1");
+        var logins = new ArrayList<>(source.column(LOGINS));
+        var left = new ArrayList<String>();
+        deadline.awaitUninterruptibly(
+                POLL,
+                () -> {
+                    logins.retainAll(source.column(LOGINS));
+                    left.clear();
+                    left.addAll(logins);
+                    left.addAll(endSessions(source));
+                    return left.isEmpty();
+                });
+        requireNone(left);
+        // Its client was promised that it can commit, and the target would never get its rows.
+        requireNone(source.column(PREPARED));
+        // In older minor releases, a closed database refuses parallel workers.
+        source.execute("SET max_parallel_workers_per_gather = 0");
     }
 
-    private void lock(List<SourceTable> tables, Duration limit) {
-        var names = tables.stream().map(SourceTable::sql).collect(Collectors.joining(", "));
-        snapshot.execute("SET LOCAL statement_timeout = " + limit.toSeconds() * 1_000);
-        try {
-            snapshot.execute("LOCK TABLE " + names + " IN SHARE MODE");
-        } catch (MoveInFailure e) {
-            throw e.sqlState().equals(QUERY_CANCELED)
-                    ? new MoveInFailure(
-                            "a table of the source stayed locked for too long, as by a prepared"
-                                    + " transaction or a VACUUM: run the command again")
-                    : e;
-        }
+    /// Tells the other sessions to end, and describes each that is still there.
+    private static List<String> endSessions(SqlConnection source) {
+        return source.column(
+                "SELECT format('the session %s of %I has not ended', pid, usename),"
+                        + " CASE WHEN can_end THEN pg_terminate_backend(pid) END FROM "
+                        + SESSIONS);
     }
 
-    /// Returns the session that reads the source as the pause found it.
-    SqlConnection snapshot() {
-        return snapshot;
+    private static void requireNone(List<String> obstacles) {
+        var findings = new Findings();
+        obstacles.forEach(obstacle -> findings.error("source", obstacle));
+        findings.requireNoErrors(
+                "the cut-over was not made. Remove the cause, and run the command again:");
     }
 
-    /// Keeps the source read-only from now on. The target may take writes only after this call.
+    /// Keeps the source closed from now on. The target may take writes only after this call.
     synchronized void makePermanent() {
         requireNotOver();
         mustResume = false;
@@ -89,29 +141,53 @@ final class WritePause implements AutoCloseable {
         }
     }
 
-    /// Lets the source take writes again. Sessions that began meanwhile are read-only, and are
-    /// ended.
-    static void resume(SqlConnection source, Consumer<String> out) {
-        source.execute(alter(source, "DEFAULT"));
-        source.execute(END_SESSIONS);
-        out.accept("The source takes writes again.");
-    }
-
-    private static String alter(SqlConnection source, String value) {
-        return "ALTER DATABASE %s SET %s TO %s"
-                .formatted(identifier(source.address().database()), READ_ONLY, value);
+    /// Lets a source that is open but read-only take writes again. Its sessions would stay
+    /// read-only, and are ended.
+    static void resumeIfReadOnly(SqlConnection source, Consumer<String> out) {
+        if (SourceAccess.isReadOnly(source)) {
+            source.execute(
+                    "ALTER DATABASE %s RESET %s"
+                            .formatted(
+                                    identifier(source.address().database()),
+                                    SourceAccess.READ_ONLY));
+            endSessions(source);
+            out.accept(RESUMED);
+        }
     }
 
     private synchronized void undo() {
         isOver = true;
         if (mustResume) {
             mustResume = false;
-            try (var session = new SqlConnection(source.address())) {
-                resume(session, out);
+            try {
+                reopen();
+                out.accept(RESUMED);
             } catch (MoveInFailure e) {
                 out.accept(
-                        "The source may still be read-only; run the command again. "
-                                + e.getMessage());
+                        "%s%nThe source may still be closed. %s"
+                                .formatted(
+                                        e.getMessage(), SourceAccess.howToOpen(source.address())));
+            }
+        }
+        access.close();
+    }
+
+    private void reopen() {
+        try {
+            access.openDatabase();
+            return;
+        } catch (MoveInFailure _) {
+            // The session may be broken, so new ones try it.
+        }
+        var deadline = Deadline.in(REOPEN_MAX);
+        while (true) {
+            try (var again = SourceAccess.connect(source.address())) {
+                again.openDatabase();
+                return;
+            } catch (MoveInFailure e) {
+                if (!deadline.park(Duration.ofMillis(200))) {
+                    throw e;
+                }
             }
         }
     }
@@ -119,15 +195,6 @@ final class WritePause implements AutoCloseable {
     @Override
     public void close() {
         undo();
-        try (snapshot) {
-            // The release of the locks must not let a waiting writer through.
-            source.execute(END_SESSIONS + " AND wait_event_type = 'Lock'");
-        } finally {
-            removeHook();
-        }
-    }
-
-    private void removeHook() {
         try {
             Runtime.getRuntime().removeShutdownHook(onExit);
         } catch (IllegalStateException _) {

@@ -4,11 +4,12 @@
 /// - Talking to the servers: [ServerAddress], [PasswordFile], [SqlConnection], [MoveInFailure].
 /// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [RoleSteps].
 /// - What cannot be moved: [Findings], [SourceChecks], [SchemaLoad].
-/// - Rows: [Replication], [MoveState].
-/// - The cut-over: [CutOver], [WritePause], [SequenceCopy], [Checksums].
+/// - Rows: [Publications], [Replication], [MoveState], [MoveLock].
+/// - The cut-over: [CutOver], [WritePause], [SourceAccess], [SchemaVersion], [SequenceCopy],
+///   [Checksums].
 ///
-/// At most one side takes writes: the target is read-only until the cut-over, and the source from
-/// then on. The command keeps no file, so it can be interrupted anywhere and run again.
+/// At most one side takes writes: the target is read-only until the cut-over, and the source is
+/// closed from then on. The command keeps no file, so it can be interrupted anywhere and run again.
 @NullMarked
 package dev.mainstay.server.movein;
 

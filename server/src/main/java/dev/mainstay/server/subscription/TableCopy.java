@@ -88,7 +88,9 @@ final class TableCopy implements CopySource {
                         "SELECT attname FROM pg_catalog.pg_attribute WHERE attrelid = %s AND attnum > 0 %s AND attname IN (SELECT pg_catalog.unnest(attnames) %s) ORDER BY attnum"
                                 .formatted(
                                         oid,
-                                        publisher.copiesGeneratedColumns() ? "" : "AND attgenerated = ''",
+                                        publisher.copiesGeneratedColumns()
+                                                ? ""
+                                                : "AND attgenerated = ''",
                                         published))
                 .forEach(found -> columns.add(Objects.requireNonNull(found.getFirst())));
         var kind =

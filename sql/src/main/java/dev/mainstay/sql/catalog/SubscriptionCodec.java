@@ -42,7 +42,24 @@ final class SubscriptionCodec {
         var synchronousCommit = from.text();
         long cluster = from.int64();
         long version = from.int64();
-        var options = new Subscription.Options(isEnabled, isBinary, isStreaming, disablesOnError, synchronousCommit, from.flag());
-        return new Subscription(oid, database, name, owner, connInfo, slot, publications, options, cluster, version);
+        var options =
+                new Subscription.Options(
+                        isEnabled,
+                        isBinary,
+                        isStreaming,
+                        disablesOnError,
+                        synchronousCommit,
+                        from.flag());
+        return new Subscription(
+                oid,
+                database,
+                name,
+                owner,
+                connInfo,
+                slot,
+                publications,
+                options,
+                cluster,
+                version);
     }
 }

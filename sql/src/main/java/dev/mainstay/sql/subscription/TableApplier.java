@@ -59,7 +59,7 @@ public final class TableApplier implements AutoCloseable {
                         table,
                         remote.text(),
                         remote.columns().stream().map(RemoteRelation.Column::name).toList(),
- execution.env().isMirrorSession());
+                        execution.env().isMirrorSession());
         writer = new ReplicaWriter(tables, table, execution);
         for (var column : table.columns()) {
             if (!column.isDropped() && !column.isGenerated() && !columns.contains(column)) {
@@ -76,7 +76,8 @@ public final class TableApplier implements AutoCloseable {
     /// Returns the table's columns with these names. Fails if one is missing.
     ///
     /// @param allowsGenerated whether a generated column counts. Its value is computed here anyway
-    public static List<Column> localColumns(Relation table, String shownName, List<String> names, boolean allowsGenerated) {
+    public static List<Column> localColumns(
+            Relation table, String shownName, List<String> names, boolean allowsGenerated) {
         var found = new ArrayList<Column>();
         var missing = new ArrayList<String>();
         for (var name : names) {
@@ -185,7 +186,8 @@ public final class TableApplier implements AutoCloseable {
                 index.parts().stream()
                         .map(part -> columns.indexOf(table.column(part.column())))
                         .toList();
-        // A deferrable key may have duplicates in mid-transaction, and a generated one may not be sent.
+        // A deferrable key may have duplicates in mid-transaction, and a generated one may not be
+        // sent.
         if (remote.isIdentityFull()
                 && (table.isDeferrable(index)
                         || (key.contains(-1) && execution.env().isMirrorSession()))) {

@@ -46,7 +46,12 @@ final class SubscriptionDraft {
                 slot,
                 publications,
                 new Subscription.Options(
-                        isEnabled, isBinary, isStreaming, disablesOnError, synchronousCommit, isMirror),
+                        isEnabled,
+                        isBinary,
+                        isStreaming,
+                        disablesOnError,
+                        synchronousCommit,
+                        isMirror),
                 cluster,
                 before.version() + 1);
     }

@@ -20,7 +20,13 @@ import java.util.Set;
 /// `parse_subscription_options`.
 final class SubscriptionOptions {
     static final Set<String> OF_SET =
-            Set.of("slot_name", "synchronous_commit", "binary", "streaming", "disable_on_error", "mirror");
+            Set.of(
+                    "slot_name",
+                    "synchronous_commit",
+                    "binary",
+                    "streaming",
+                    "disable_on_error",
+                    "mirror");
     static final Set<String> OF_CREATE =
             Set.of(
                     "connect",

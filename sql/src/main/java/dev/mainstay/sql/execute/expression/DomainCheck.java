@@ -33,7 +33,9 @@ final class DomainCheck implements Evaluator {
 
     static Evaluator compile(Expr.CoerceToDomain conversion, ExpressionCompiler compiler) {
         var argument = compiler.compile(conversion.argument());
-        return compiler.execution.env().isMirrorSession() ? argument : new DomainCheck(argument, compiler.type(conversion.type()), compiler);
+        return compiler.execution.env().isMirrorSession()
+                ? argument
+                : new DomainCheck(argument, compiler.type(conversion.type()), compiler);
     }
 
     private void add(PgType type, ExpressionCompiler compiler) {
