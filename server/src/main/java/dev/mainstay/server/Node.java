@@ -106,7 +106,7 @@ public final class Node implements AutoCloseable {
                         GrpcTls.of(tls, config.security()));
         core = new NodeReplication(config, identity, threads, grpc, tls, restart);
         gateway = core.gateway;
-        archiver = new Archiver(gateway, core.log, core.holds, config);
+        archiver = new Archiver(gateway, core.log, core.source, core.holds, config);
         watches =
                 new WatchService(
                         gateway,

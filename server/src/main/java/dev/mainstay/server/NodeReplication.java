@@ -62,7 +62,7 @@ final class NodeReplication {
     final PeerLinks links;
     final ServedCheckpoints checkpoints;
     final ReplicatedLog log;
-    private final LocalSource source;
+    final LocalSource source;
     private final SiteService sites;
     private final SiteWatch siteWatch;
     private final ExposureCheck exposure;

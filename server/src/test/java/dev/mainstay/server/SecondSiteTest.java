@@ -8,7 +8,11 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.TimelineTree;
+import dev.mainstay.server.archive.recovery.ArchiveVerification;
+import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.BackupFile;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.follow.ArchiveSource;
@@ -16,6 +20,7 @@ import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.support.Await;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A primary and its standby cluster, as whole nodes in this process.
 @Tag("sites")
-class SecondSiteTest {
+class SecondSiteTest implements RecoveryProgress {
 
     private static final String UNREACHABLE = "the call failed";
 
@@ -42,6 +47,14 @@ class SecondSiteTest {
 
     @TempDir Path folder;
     private final Map<InProcessNode, NodeRunner> running = new LinkedHashMap<>();
+
+    @Override
+    public TransferMonitor begin(String phase, long bytes) {
+        return TransferMonitor.NONE;
+    }
+
+    @Override
+    public void say(String line) {}
 
     private List<InProcessNode> configure(String prefix, int count) throws Exception {
         var nodes = new ArrayList<InProcessNode>();
@@ -386,31 +399,116 @@ class SecondSiteTest {
         a.get(2).awaitSql(VALUES, "1,2,3");
     }
 
+    /// Makes a primary archive, and returns the archive's URL.
+    private String archive(InProcessNode primary) throws Exception {
+        var url = "file://" + folder.resolve("archive");
+        primary.sql("ALTER SYSTEM SET archive_timeout = 1");
+        primary.sql("ALTER SYSTEM SET ha.archive = '" + url + "'");
+        primary.awaitSql("SELECT count(newest) FROM ha.recovery_window", "1");
+        return url;
+    }
+
+    private InProcessNode standbyOfArchive(String url) throws Exception {
+        var node = configure("c", 1).getFirst();
+        var source = ArchiveSource.parse(url).resolve(node.config().archive()).source();
+        new Bootstrap(node.id(), 1, List.of()).write(node.config().directory());
+        FollowFile.write(
+                node.config().directory(),
+                Following.standby(
+                        List.of(source), new Membership(List.of(node.member()), List.of())));
+        start(node);
+        node.awaitSql(VALUES, "1");
+        return node;
+    }
+
+    private static void awaitArchived(InProcessNode primary) throws SQLException {
+        var lsn = primary.sql("SELECT pg_switch_wal()");
+        primary.awaitSql("SELECT newest_lsn >= '" + lsn + "' FROM ha.recovery_window", "t");
+    }
+
     @Test
     @Tag("long")
-    void aStandby_thatFollowsOnlyTheArchive_readsItToTheEnd_whenPromoted() throws Exception {
+    void aStandby_thatFollowsOnlyTheArchive_isPromotedOnlyWithAllOfIt_andWithoutItsPrimary()
+            throws Exception {
         var a = primary(1).getFirst();
-        var url = "file://" + folder.resolve("archive");
-        a.sql("ALTER SYSTEM SET archive_timeout = 1");
-        a.sql("ALTER SYSTEM SET ha.archive = '" + url + "'");
-        a.awaitSql("SELECT count(newest) FROM ha.recovery_window", "1");
-        var b = configure("b", 1).getFirst();
-        var source = ArchiveSource.parse(url).resolve(b.config().archive()).source();
-        new Bootstrap(b.id(), 1, List.of()).write(b.config().directory());
-        FollowFile.write(
-                b.config().directory(),
-                Following.standby(List.of(source), new Membership(List.of(b.member()), List.of())));
-        start(b);
-        b.awaitSql(VALUES, "1");
-        assertRefusesWrites(b);
+        var url = archive(a);
+        var c = standbyOfArchive(url);
+        assertRefusesWrites(c);
+        assertThatThrownBy(() -> c.sites("Promote", Map.of()))
+                .hasMessageContaining("the primary is alive: it answers");
 
-        var before = a.sql("SELECT now()");
+        stop(c);
         insert(a, "2");
-        a.awaitSql("SELECT newest > '" + before + "' FROM ha.recovery_window", "t");
+        awaitArchived(a);
+        var timeline = a.sql("SELECT timeline FROM ha.recovery_window");
         stop(a);
-        var _ = b.sites("Promote", Map.of());
+        Path last;
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+            var segment = new ArchiveFolder(files, timeline).segmentsAfter(-1).getLast();
+            last = folder.resolve("archive").resolve(timeline).resolve(segment.name());
+        }
+        var whole = Files.readAllBytes(last);
+        Files.write(last, new byte[1]);
+        start(c);
+        assertThatThrownBy(() -> c.sites("Promote", Map.of()))
+                .hasMessageContainingAll("has not read the archive to its end", "is damaged");
+
+        Files.write(last, whole);
+        assertThat(c.sites("Promote", Map.of())).containsEntry("unread", "");
+        awaitRole(List.of(c), "primary");
+        insert(c, "3");
+        c.awaitSql(VALUES, "1,2,3");
+    }
+
+    @Test
+    @Tag("long")
+    void theArchive_goesOnThroughASwitchAndALossyPromotion_andOldTimelinesArePruned()
+            throws Exception {
+        var a = primary(1).getFirst();
+        var b = standby(a, 1).getFirst();
+        var url = archive(a);
+        var c = standbyOfArchive(url);
+        var window = "SELECT count(*) || ' from ' || min(oldest_lsn) FROM ha.recovery_window";
+        var whole = a.sql(window);
+        insert(a, "2");
+        var _ = b.sites("Switchover", Map.of());
         awaitRole(List.of(b), "primary");
+        awaitRole(List.of(a), "standby");
         insert(b, "3");
-        b.awaitSql(VALUES, "1,2,3");
+        a.awaitSql(VALUES, "1,2,3");
+        c.awaitSql(VALUES, "1,2,3");
+        b.awaitSql(window, whole);
+        assertThat(awaitStatus(c, "diverged", _ -> true)).isEmpty();
+
+        stop(a);
+        insert(b, "lost");
+        c.awaitSql(VALUES, "1,2,3,lost");
+        stop(b);
+        start(a);
+        var _ = a.sites("Promote", Map.of());
+        awaitRole(List.of(a), "primary");
+        insert(a, "4");
+        c.awaitSql(VALUES, "1,2,3,4");
+        assertThat(awaitStatus(c, "diverged", _ -> true)).isNotEmpty();
+        a.awaitSql(window, whole);
+
+        // The old primary archives its rest when it returns, and records that it is fenced.
+        start(b);
+        b.awaitSql(HEALTH, "fenced");
+        stop(b);
+        var newest = a.sql("SELECT timeline FROM ha.recovery_window");
+        try (var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+            var tree = TimelineTree.read(files);
+            assertThat(tree.written()).hasSize(3);
+            assertThat(tree.newest(tree.written()).name()).isEqualTo(newest);
+            ArchiveVerification.runAll(files, null, folder.resolve("scratch"), this);
+
+            a.sql("ALTER SYSTEM SET ha.archive_retention = 1");
+            Await.until("only one timeline is left", () -> files.folders().equals(List.of(newest)));
+        }
+        stop(c);
+        start(c);
+        insert(a, "5");
+        c.awaitSql(VALUES, "1,2,3,4,5");
     }
 }

@@ -1,8 +1,12 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.ArchivedTimeline;
 import dev.mainstay.server.archive.folder.BackupManifest;
 import dev.mainstay.server.archive.folder.BaseBackup;
+import dev.mainstay.server.archive.folder.FolderListing;
+import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.support.Deadline;
@@ -13,14 +17,18 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes the files of the cluster's own timeline that `ha.archive_retention` no longer needs.
+/// Deletes what `ha.archive_retention` no longer needs: files of the cluster's own timeline, and
+/// [OldTimelines].
+///
 /// Belongs to the [LeaderArchiver]'s thread, which runs it only while no base backup is requested.
 ///
-/// The newest base backup from before the retention period stays, with everything after it. Base
-/// backups are deleted first, so that an interrupted run leaves none that lacks its files or log.
+/// The newest whole base backup from before the retention period stays, with everything after it.
+/// Base backups are deleted first, so that an interrupted run leaves none that lacks its files or
+/// log.
 final class ArchivePruner {
     private static final Logger LOG = LoggerFactory.getLogger(ArchivePruner.class);
     private static final long PERIOD_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -30,6 +38,11 @@ final class ArchivePruner {
 
     private final ArchiveState state;
     private final Deque<String> obsolete = new ArrayDeque<>();
+
+    /// The old timeline that is being deleted, and its remaining files.
+    private @Nullable ArchiveFolder old;
+
+    private final Deque<String> oldFiles = new ArrayDeque<>();
     private Deadline due = Deadline.now();
 
     ArchivePruner(ArchiveState state) {
@@ -43,30 +56,77 @@ final class ArchivePruner {
     /// Forgets what was to be deleted, because another leader may have reused it since.
     void abandon() {
         obsolete.clear();
+        old = null;
+        oldFiles.clear();
     }
 
-    /// Deletes some files if that is due, and returns whether more are left.
+    /// Deletes some files if that is due, and returns whether more of its own timeline are left.
     boolean step(
             ArchiveFolder timeline, long term, ArchiveSettings settings, TransferMonitor monitor)
             throws IOException {
-        if (obsolete.isEmpty() && due.hasPassed()) {
+        if (obsolete.isEmpty() && old == null && due.hasPassed()) {
             long quarter = TimeUnit.NANOSECONDS.convert(settings.retention().dividedBy(4));
             long nanos = Math.clamp(quarter, TimeUnit.SECONDS.toNanos(1), PERIOD_NANOS_MAX);
             due = Deadline.in(Duration.ofNanos(nanos));
-            findObsolete(
-                    timeline,
-                    ArchiveState.nowMicros() - TimeUnit.MICROSECONDS.convert(settings.retention()));
+            findObsolete(timeline, reviewOtherTimelines(timeline, settings));
             timeline.files().deleteUnfinished(timeline.name());
         }
         var sliceEnd = Deadline.in(SLICE);
-        if (!obsolete.isEmpty()) {
+        if (!obsolete.isEmpty() || old != null) {
             state.proveLeadership(term);
         }
         while (!obsolete.isEmpty() && !sliceEnd.hasPassed()) {
             timeline.delete(obsolete.remove());
             monitor.transferred(0);
         }
+        while (old != null && !sliceEnd.hasPassed()) {
+            deleteNext(old);
+            monitor.transferred(0);
+        }
         return !obsolete.isEmpty();
+    }
+
+    /// Chooses the next old timeline to delete, and returns the time from which the cluster's own
+    /// timeline must stay restorable. The cluster may lack the right to another cluster's files,
+    /// which must not stop its own archiving.
+    private long reviewOtherTimelines(ArchiveFolder timeline, ArchiveSettings settings) {
+        long now = ArchiveState.nowMicros();
+        long horizon = now - TimeUnit.MICROSECONDS.convert(settings.retention());
+        try {
+            if (ArchiveFolder.all(timeline.files()).size() > 1) {
+                var tree = TimelineTree.read(timeline.files());
+                var others = new OldTimelines(tree, ArchivedTimeline.read(timeline), horizon);
+                horizon = others.ownHorizonMicros();
+                var found =
+                        others.obsolete(now - TimeUnit.MICROSECONDS.convert(settings.timeout()));
+                if (!found.isEmpty()) {
+                    oldFiles.addAll(OldTimelines.files(found.getFirst()));
+                    old = found.getFirst().folder();
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("keeps the archive's other timelines: {}", ArchiveTask.describe(e));
+        }
+        return horizon;
+    }
+
+    private void deleteNext(ArchiveFolder timeline) {
+        try {
+            if (!oldFiles.isEmpty()) {
+                timeline.delete(oldFiles.remove());
+                return;
+            }
+            timeline.files().deleteEmptyFolder(timeline.name());
+            LOG.info("has deleted the old timeline {}", timeline.name());
+            runSoon();
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot delete the old timeline {}: {}",
+                    timeline.name(),
+                    ArchiveTask.describe(e));
+        }
+        old = null;
+        oldFiles.clear();
     }
 
     private void findObsolete(ArchiveFolder timeline, long horizonMicros) throws IOException {
@@ -75,17 +135,24 @@ final class ArchivePruner {
         if (backups.isEmpty()) {
             return;
         }
-        int first =
-                Math.max(
-                        0,
-                        (int)
-                                        backups.stream()
-                                                .filter(backup ->
-                                                        backup.at().micros() <= horizonMicros)
-                                                .count()
-                                - 1);
-        var start = backups.get(first).at();
+        // Without an old base backup, the log before the first one may continue the parent's.
+        var start =
+                timeline.whole(backups).stream()
+                        .filter(backup -> backup.at().micros() <= horizonMicros)
+                        .reduce((_, later) -> later);
+        int first = start.map(backups::indexOf).orElse(0);
         backups.subList(0, first).forEach(backup -> obsolete.add(backup.name()));
+        if (start.isPresent()) {
+            findLogBefore(timeline, listing, start.get().at());
+        }
+        // The next attempt can reuse what a failed base backup has uploaded.
+        if (first > 0 || state.status().backup().problem().isEmpty()) {
+            findUnusedContents(timeline, backups.subList(first, backups.size()));
+        }
+    }
+
+    private void findLogBefore(ArchiveFolder timeline, FolderListing listing, LogPoint start)
+            throws IOException {
         listing.segments().stream()
                 .filter(segment -> segment.last() < start.index())
                 .forEach(segment -> obsolete.add(segment.name()));
@@ -95,10 +162,6 @@ final class ArchivePruner {
         timeline.restorePoints().stream()
                 .filter(point -> point.lsn() < start.lsn())
                 .forEach(point -> obsolete.add(point.name()));
-        // The next attempt can reuse what a failed base backup has uploaded.
-        if (first > 0 || state.status().backup().problem().isEmpty()) {
-            findUnusedContents(timeline, backups.subList(first, backups.size()));
-        }
     }
 
     private void findUnusedContents(ArchiveFolder timeline, List<BaseBackup> kept)

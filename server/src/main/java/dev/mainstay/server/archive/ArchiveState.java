@@ -3,10 +3,11 @@ package dev.mainstay.server.archive;
 import com.google.gson.Gson;
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.group.ArchiveFork;
+import dev.mainstay.server.group.ArchivePrimary;
 import dev.mainstay.server.group.SettingCache;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.command.Command.PutSetting;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads and writes the replicated settings `archive.*`, through which the members coordinate.
 /// Thread-safe; methods that throw `IOException` wait for the cluster.
 final class ArchiveState {
-    private static final String STATUS = StateImage.ARCHIVE_STATUS;
+    private static final String STATUS = ArchiveFork.STATUS;
     private static final String REPORT = "archive.member.";
 
     /// Holds the LSN up to which `pg_switch_wal` wants the log archived.
@@ -117,6 +118,14 @@ final class ArchiveState {
         var self = gateway.status().self();
         if (!report.equals(report(self, report.timeline()))) {
             write(REPORT + self, Json.GSON.toJson(report), null);
+        }
+    }
+
+    /// Stores what a standby of the archive must know of this cluster, if it has changed.
+    void publish(ArchivePrimary primary) throws IOException {
+        var stored = read(ArchivePrimary.SETTING);
+        if (stored == null || !text(stored).equals(primary.text())) {
+            write(ArchivePrimary.SETTING, primary.text(), null);
         }
     }
 

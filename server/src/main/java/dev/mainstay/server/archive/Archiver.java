@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.ReplicatedLog;
@@ -36,6 +37,7 @@ public final class Archiver implements AutoCloseable {
 
     private final Gateway gateway;
     private final ReplicatedLog log;
+    private final EntrySource entries;
     private final LogHolds holds;
     private final NodeConfig config;
     private final ArchiveState state;
@@ -56,10 +58,17 @@ public final class Archiver implements AutoCloseable {
     private record Workers(
             MemberArchiver member, LeaderArchiver leader, List<ArchiveThread> threads) {}
 
-    public Archiver(Gateway gateway, ReplicatedLog log, LogHolds holds, NodeConfig config)
+    /// @param entries those of `log`, and those that this node pulled before a promotion
+    public Archiver(
+            Gateway gateway,
+            ReplicatedLog log,
+            EntrySource entries,
+            LogHolds holds,
+            NodeConfig config)
             throws IOException {
         this.gateway = gateway;
         this.log = log;
+        this.entries = entries;
         this.holds = holds;
         this.config = config;
         state = new ArchiveState(gateway);
@@ -125,7 +134,7 @@ public final class Archiver implements AutoCloseable {
             return;
         }
         var member = new MemberArchiver(gateway, log, state, config);
-        var leader = new LeaderArchiver(gateway, log, state, config.archive());
+        var leader = new LeaderArchiver(gateway, log, entries, state, config.archive());
         Supplier<ArchiveSettings> current = () -> Objects.requireNonNull(settings);
         var threads =
                 List.of(

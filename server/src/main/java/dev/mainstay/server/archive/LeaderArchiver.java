@@ -1,11 +1,14 @@
 package dev.mainstay.server.archive;
 
+import dev.mainstay.consensus.EntrySource;
+import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.group.ArchivePrimary;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,6 +32,7 @@ final class LeaderArchiver implements ArchiveTask {
 
     private final Gateway gateway;
     private final ReplicatedLog log;
+    private final EntrySource entries;
     private final ArchiveState state;
     private final ArchiveAccess access;
     private final ArchivePruner pruner;
@@ -47,9 +51,15 @@ final class LeaderArchiver implements ArchiveTask {
     private record Connection(
             ArchiveFolder timeline, LogShipper shipper, BackupScheduler scheduler) {}
 
-    LeaderArchiver(Gateway gateway, ReplicatedLog log, ArchiveState state, ArchiveAccess access) {
+    LeaderArchiver(
+            Gateway gateway,
+            ReplicatedLog log,
+            EntrySource entries,
+            ArchiveState state,
+            ArchiveAccess access) {
         this.gateway = gateway;
         this.log = log;
+        this.entries = entries;
         this.state = state;
         this.access = access;
         pruner = new ArchivePruner(state);
@@ -89,6 +99,7 @@ final class LeaderArchiver implements ArchiveTask {
                 new LogShipper(
                                 gateway,
                                 log,
+                                entries,
                                 state,
                                 new ArchiveFolder(files, status.timeline()),
                                 term)
@@ -158,6 +169,8 @@ final class LeaderArchiver implements ArchiveTask {
         if (connection == null) {
             connection = connect(settings);
         }
+        var voters = gateway.membership().voters().stream().map(Member::grpcAddress).sorted();
+        state.publish(new ArchivePrimary(settings.timeout(), voters.toList()));
         var shipper = connection.shipper;
         var scheduler = connection.scheduler;
         if (scheduler.collectResult(shipper.archivedIndex())) {
@@ -182,7 +195,7 @@ final class LeaderArchiver implements ArchiveTask {
             var timeline = openTimeline(files);
             return new Connection(
                     timeline,
-                    new LogShipper(gateway, log, state, timeline, term),
+                    new LogShipper(gateway, log, entries, state, timeline, term),
                     new BackupScheduler(gateway, state, timeline, term));
         } catch (IOException | RuntimeException e) {
             files.close();
@@ -202,17 +215,20 @@ final class LeaderArchiver implements ArchiveTask {
         if (obstacle == null && status.isOpen()) {
             return timeline;
         }
+        var opened = new NewTimeline(timeline, gateway.store().position().index());
         if (obstacle != null) {
             if (status.isOpen() && !areOthersLockedOut(status)) {
                 throw new IOException(obstacle);
             }
             state.proveLeadership(term);
-            timeline = ArchiveFolder.create(files, gateway.clusterId(), access.isTrial());
-            LOG.info("begins the timeline {}: {}", files.url(timeline.name()), obstacle);
+            opened =
+                    NewTimeline.begin(files, gateway, entries, status.timeline(), access.isTrial());
+            LOG.info("begins the timeline {}: {}", files.url(opened.folder().name()), obstacle);
         }
-        var name = timeline.name();
-        state.update(term, now -> now.opened(name, gateway.store().position().index()));
-        return timeline;
+        var name = opened.folder().name();
+        long afterIndex = opened.afterIndex();
+        state.update(term, now -> now.opened(name, afterIndex));
+        return opened.folder();
     }
 
     private boolean areOthersLockedOut(ArchiveStatus status) {

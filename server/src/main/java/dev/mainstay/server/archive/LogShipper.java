@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.consensus.EntriesGoneException;
+import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
@@ -8,6 +9,7 @@ import dev.mainstay.server.archive.folder.FolderListing.Gap;
 import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.RestorePoint;
 import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.folder.TimelineHistory;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.gateway.Gateway;
 import java.io.IOException;
@@ -33,6 +35,7 @@ final class LogShipper {
 
     private final Gateway gateway;
     private final ReplicatedLog log;
+    private final EntrySource entries;
     private final ArchiveState state;
     private final ArchiveFolder timeline;
     private final long term;
@@ -50,12 +53,14 @@ final class LogShipper {
     LogShipper(
             Gateway gateway,
             ReplicatedLog log,
+            EntrySource entries,
             ArchiveState state,
             ArchiveFolder timeline,
             long term)
             throws IOException {
         this.gateway = gateway;
         this.log = log;
+        this.entries = entries;
         this.state = state;
         this.timeline = timeline;
         this.term = term;
@@ -106,13 +111,18 @@ final class LogShipper {
 
     /// Archives what is committed without asking the other members, which may have stopped.
     void shipRest(TransferMonitor monitor) throws IOException {
+        // The mark must not be before the fence, so the fence is read first.
+        boolean isFenced = gateway.isFenced();
         var end = StateDigest.of(gateway.store());
+        timeline.checkAccess();
+        if (isFenced) {
+            TimelineHistory.markFenced(timeline, end.position().lsn());
+        }
         if (end.position().index() > archivedIndex) {
-            timeline.checkAccess();
             var _ = shipPoints(monitor);
             archivedIndex =
                     timeline.writeSegment(
-                                    log.entries(),
+                                    entries,
                                     archivedIndex,
                                     end,
                                     end.position().micros(),
@@ -162,7 +172,7 @@ final class LogShipper {
         hasChanges = false;
         var segment =
                 timeline.writeSegment(
-                        log.entries(),
+                        entries,
                         archivedIndex,
                         end,
                         untilMicros,

@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive;
 
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.Lineage;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
@@ -126,7 +127,8 @@ final class NodeArchiveService implements ArchiveService {
         try (var files = ArchiveFiles.open(status.url(), access)) {
             var timeline = new ArchiveFolder(files, status.timeline());
             timeline.checkAccess();
-            return timeline.listWhole().windows().reversed().stream()
+            var lineage = Lineage.read(timeline);
+            return lineage.ownWindows(lineage.listWhole()).reversed().stream()
                     .map(window ->
                             new Window(
                                     window.oldest().micros() - EPOCH_MICROS,

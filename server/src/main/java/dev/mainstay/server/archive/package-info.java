@@ -4,7 +4,8 @@
 /// - [Archiver] is the entry point. It holds back the log, and runs two [ArchiveThread]s with an
 ///   [ArchiveTask] each, under the cluster's [ArchiveSettings].
 /// - [LeaderArchiver] is the leader's task: [LogShipper] archives the log, [BackupScheduler] asks a
-///   member for base backups, and [ArchivePruner] deletes what the retention no longer needs.
+///   member for base backups, and [ArchivePruner] deletes what the retention no longer needs, also
+///   [OldTimelines]. The leader begins a [NewTimeline] if the cluster has none.
 /// - [MemberArchiver] is every member's task: it checks its access, fills gaps, and runs a
 ///   [BackupUpload] on request, as a [PacedTransfer].
 /// - They coordinate through [ArchiveState], in which the leader writes the [ArchiveStatus] and

@@ -1,6 +1,7 @@
 package dev.mainstay.server.backup;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.MvccStore;
@@ -47,9 +48,6 @@ public final class StateImage {
     /// The term of the first election. With a lower one, a voter would count as having no log, and
     /// no candidate with a log accepts its vote.
     private static final long FIRST_TERM = 1;
-
-    /// The replicated setting that names the timeline in which a cluster archives.
-    public static final String ARCHIVE_STATUS = "archive.status";
 
     private StateImage() {}
 
@@ -98,10 +96,15 @@ public final class StateImage {
                 throw new IOException("the state in " + directory + " is damaged");
             }
             var fork = store.position();
+            byte[] archiveFork;
+            try (var view = store.openReadView()) {
+                archiveFork = ArchiveFork.leaving(view, 0);
+            }
             // A copy of an old primary takes writes again.
             putSetting(store, Fence.SETTING, null);
             // The new cluster begins a timeline of its own in the archive, even with the old id.
-            putSetting(store, ARCHIVE_STATUS, null);
+            putSetting(store, ArchiveFork.STATUS, null);
+            putSetting(store, ArchiveFork.SETTING, archiveFork);
             try (var view = store.openReadView()) {
                 if (Forks.areNeeded(view)) {
                     putSetting(store, Forks.setting(fork), Forks.value(fork));

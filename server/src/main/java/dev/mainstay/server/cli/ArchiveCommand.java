@@ -1,7 +1,7 @@
 package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.server.archive.folder.FolderChoice;
+import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.cli.terminal.ProgressBar;
@@ -34,10 +34,8 @@ final class ArchiveCommand {
                     @Nullable Path config)
             throws CommandFailure, BadConfig, IOException {
         try (var files = archive.open(config)) {
-            var timelines =
-                    FolderChoice.candidates(
-                            files, Objects.requireNonNullElse(archive.timeline, ""));
-            FolderChoice.describe(timelines)
+            var tree = TimelineTree.read(files);
+            tree.describe(tree.candidates(Objects.requireNonNullElse(archive.timeline, "")))
                     .lines()
                     .skip(1)
                     .forEach(line -> Terminal.print(line.strip()));
@@ -63,16 +61,13 @@ final class ArchiveCommand {
                     @Nullable Path scratch)
             throws CommandFailure, BadConfig, IOException {
         try (var files = archive.open(config)) {
-            var timelines = FolderChoice.candidates(files, archive.timeline);
             var folder =
                     scratch == null
                             ? Files.createTempDirectory("mainstay-verify")
                             : Files.createTempDirectory(scratch, "mainstay-verify");
             try {
-                for (var timeline : timelines) {
-                    new ArchiveVerification(timeline, folder.resolve("state"), new ProgressBar())
-                            .run();
-                }
+                ArchiveVerification.runAll(
+                        files, archive.timeline, folder.resolve("state"), new ProgressBar());
             } finally {
                 DurableFiles.deleteTree(folder);
             }

@@ -22,9 +22,7 @@ final class ArchiveOptions {
     @Option(
             names = "--timeline",
             paramLabel = "NAME",
-            description =
-                    "The start of a timeline's name, if several clusters have written to the"
-                            + " archive.")
+            description = "The start of a timeline's name. The default is the newest timeline.")
     @Nullable String timeline;
 
     @Option(

@@ -69,7 +69,11 @@ final class SiteCommand {
                             + " lost.")
     int promote(
             @Mixin SiteTarget target,
-            @Option(names = "--force", description = "Promote although the primary is alive.")
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Promote although the primary is alive, or the archive has not"
+                                            + " been read to its end.")
                     boolean isForced)
             throws CommandFailure, BadConfig, InterruptedException {
         finishPromotion(
@@ -115,6 +119,10 @@ final class SiteCommand {
                     "Promotes from %s. Its last commit: %s."
                             .formatted(report.get("node"), position(report, "")));
             Terminal.print(losses(report));
+            if (!report.getOrDefault("unread", "").isEmpty()) {
+                Terminal.print(
+                        "The archive was not read to its end: %s.".formatted(report.get("unread")));
+            }
         }
         var status = target.awaitRole("primary");
         Terminal.print(

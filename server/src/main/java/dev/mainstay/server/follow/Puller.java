@@ -7,6 +7,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ThrottledWarnings;
+import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.follow.UpstreamOrder.Candidate;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.support.Deadline;
@@ -220,13 +221,7 @@ final class Puller {
             return;
         }
         if (continuation == Continuation.REWIND) {
-            var fork =
-                    Objects.requireNonNull(timelines.after(Timelines.of(parts.machine().store())))
-                            .fork();
-            LOG.info(
-                    "goes on from log index {}, where the other site took over",
-                    fork.index().value());
-            replayer.install(parts.images().rewind(fork));
+            rewind(timelines);
         } else if (continuation == Continuation.DIVERGED || isCopyWanted || !probe.hasEntries()) {
             copy(
                     current,
@@ -234,6 +229,14 @@ final class Puller {
                     image -> parts.links().fetchCheckpoint(current.candidate.member(), image));
         }
         onProgress.run();
+    }
+
+    private void rewind(Timelines upstream) throws IOException {
+        var fork =
+                Objects.requireNonNull(upstream.after(Timelines.of(parts.machine().store())))
+                        .fork();
+        LOG.info("goes on from log index {}, where the other site took over", fork.index().value());
+        replayer.install(parts.images().rewind(fork));
     }
 
     /// Writes a copy of the upstream's state into a directory.
@@ -313,23 +316,60 @@ final class Puller {
         }
     }
 
+    /// Brings the state to where the archive's entries can be applied to it.
+    private void prepare(Choice current, ArchiveSource source, ArchiveReader archive, Download base)
+            throws IOException, InterruptedException {
+        // Nothing proves that a state from elsewhere belongs to the archive's history.
+        if (parts.index() < 0 || parts.file().get().isReplaceable()) {
+            copy(current, parts.index() >= 0, base);
+            return;
+        }
+        var history = ArchiveSource.history(archive);
+        var timeline = archive.followed().timeline().name();
+        Continuation continuation;
+        try (var view = parts.machine().store().openReadView()) {
+            continuation = ArchiveSource.continuation(view, history, timeline);
+        }
+        switch (continuation) {
+            case ENTRIES -> {}
+            case REWIND -> {
+                synchronized (replayer) {
+                    if (mayGoOn(current)) {
+                        rewind(Objects.requireNonNull(history));
+                    }
+                }
+            }
+            case DIVERGED -> copy(current, true, base);
+            case NONE ->
+                    throw new IOException(
+                            "its history is not that of this node. To replace this node's data: mainstay site follow --force %s#%s"
+                                    .formatted(source.url(), timeline));
+        }
+    }
+
+    /// Returns when the archive goes on in another timeline, so that it is opened again.
     private void readArchive(Choice current) throws IOException, InterruptedException {
+        var source = ArchiveSource.parse(current.candidate.member().grpcAddress());
         try (var archive =
-                ArchiveSource.parse(current.candidate.member().grpcAddress())
-                        .open(parts.archive())) {
+                source.open(
+                        parts.archive(),
+                        parts.machine().store(),
+                        parts.file().get().isReplaceable())) {
             Download base =
                     image -> {
                         DurableFiles.deleteTree(image);
                         var _ = archive.writeNewestBase(image);
                     };
-            // Nothing proves that a state from elsewhere belongs to the archive's history.
-            if (mayGoOn(current) && (parts.index() < 0 || parts.file().get().isReplaceable())) {
-                copy(current, parts.index() >= 0, base);
+            if (mayGoOn(current)) {
+                prepare(current, source, archive, base);
             }
             while (mayGoOn(current)) {
                 long began = System.nanoTime();
                 try {
                     var entries = archive.readAfter(replayer.applied(), ARCHIVE_BYTES);
+                    if (archive.isLeft()) {
+                        return;
+                    }
                     var store = parts.machine().store();
                     var state =
                             new SourceState(

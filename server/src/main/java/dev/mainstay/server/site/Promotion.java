@@ -111,14 +111,14 @@ final class Promotion {
     /// too, because the stream may be paused or not yet open.
     boolean isPrimaryAlive() {
         var following = log.file().get();
-        if (following.followsArchive()) {
-            return false;
-        }
         var addresses = new HashSet<>(following.sources());
         addresses.addAll(SiteNode.addresses(following.primary()));
         return answers.values().stream().anyMatch(Promotion::isUnderLiveLeader)
-                || node.probeTwice(addresses).values().stream()
-                        .anyMatch(probe -> !probe.isStandby() && isUnderLiveLeader(probe));
+                || node.probeTwice(addresses).values().stream().anyMatch(Promotion::takesWrites);
+    }
+
+    static boolean takesWrites(Probe probe) {
+        return !probe.isStandby() && isUnderLiveLeader(probe);
     }
 
     private static boolean isUnderLiveLeader(Probe probe) {
@@ -144,29 +144,43 @@ final class Promotion {
     /// Pauses the site, and returns its most advanced node.
     Probe prepare() throws LogOperationException, IOException {
         try {
-            pause(PAUSE, PAUSE_TIMEOUT);
+            if (log.file().get().followsArchive()) {
+                // The pauses of the other nodes must not run out while one node reads the archive.
+                readArchive();
+            }
+            pause(PAUSE, CALL_TIMEOUT);
             survey();
             answers.values().removeIf(probe -> !probe.isPaused());
             if (isUnderWay) {
                 throw SiteNode.refusal("another promotion is under way");
             }
             requireMajority();
-            // The state of a node that has not followed its new primary yet may be that of an older
-            // one.
-            return answers.values().stream()
-                    .filter(probe -> probe.position().index() >= 0)
-                    .max(
-                            Comparator.comparing((Probe probe) ->
-                                            !Objects.requireNonNull(probe.following())
-                                                    .isReplaceable())
-                                    .thenComparingInt(probe -> probe.state().timelines().number())
-                                    .thenComparingLong(probe -> probe.position().index()))
-                    .orElseThrow(() ->
-                            SiteNode.refusal("no node of the standby has a copy of the data yet"));
+            return mostAdvanced();
         } catch (LogOperationException e) {
             cancel();
             throw e;
         }
+    }
+
+    /// Has the site's nodes read their archive as far as they can, and returns the most advanced.
+    Probe catchUp() throws LogOperationException, IOException {
+        readArchive();
+        survey();
+        return mostAdvanced();
+    }
+
+    private Probe mostAdvanced() throws LogOperationException {
+        // The state of a node that has not followed its new primary yet may be that of an older
+        // one.
+        return answers.values().stream()
+                .filter(probe -> probe.position().index() >= 0)
+                .max(
+                        Comparator.comparing((Probe probe) ->
+                                        !Objects.requireNonNull(probe.following()).isReplaceable())
+                                .thenComparingInt(probe -> probe.state().timelines().number())
+                                .thenComparingLong(probe -> probe.position().index()))
+                .orElseThrow(() ->
+                        SiteNode.refusal("no node of the standby has a copy of the data yet"));
     }
 
     /// Lets the site follow its primary again, instead of [#commit].
@@ -174,13 +188,13 @@ final class Promotion {
         pause(Duration.ZERO, CALL_TIMEOUT);
     }
 
+    /// A node reads its archive to the end before it pauses, however briefly.
+    private void readArchive() {
+        pause(Duration.ofMillis(1), PAUSE_TIMEOUT);
+    }
+
     private void pause(Duration time, Duration timeout) {
-        var addresses = answers.keySet();
-        if (time.isPositive() && log.file().get().followsArchive()) {
-            // The pauses of the other nodes must not run out while one node reads the archive.
-            addresses.forEach(address -> pause(address, Duration.ofMillis(1), timeout));
-        }
-        addresses.forEach(address -> pause(address, time, CALL_TIMEOUT));
+        answers.keySet().forEach(address -> pause(address, time, timeout));
     }
 
     private void pause(String address, Duration time, Duration timeout) {

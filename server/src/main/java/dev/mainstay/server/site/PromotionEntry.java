@@ -11,6 +11,7 @@ import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.gateway.MemberAnnouncements;
 import dev.mainstay.server.gateway.StandbyAddresses;
 import dev.mainstay.server.gateway.WriteFence;
+import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.apply.Fence;
 import dev.mainstay.statemachine.command.Command.PutSetting;
@@ -32,9 +33,9 @@ import java.util.TreeMap;
 /// commits: the most advanced standby node appends it to its own entries, and the others pull it
 /// from there.
 ///
-/// The entry starts a timeline, names the [Founders], lifts the old primary's fence, and replaces
-/// the old primary's cascading replicas and announcements by the site's own. Everything else in the
-/// state carries over as it is.
+/// The entry starts a timeline, names the [Founders], records the [ArchiveFork], lifts the old
+/// primary's fence, and replaces the old primary's cascading replicas and announcements by the
+/// site's own. Everything else in the state carries over as it is.
 ///
 /// @param founders the nodes of the standby cluster
 /// @param term higher than every term that the standby's nodes have seen
@@ -57,9 +58,10 @@ record PromotionEntry(
                         new LogPosition(at.term(), new LogIndex(at.index())),
                         fence.id(),
                         entryTerm);
+        long micros = System.currentTimeMillis() * 1_000;
         long idHigh = random.nextLong() | Long.MIN_VALUE;
         var commands = new ArrayList<byte[]>();
-        settings(state, timeline)
+        settings(state, timeline, micros)
                 .forEach((name, value) -> {
                     var id = new TxnId(idHigh, commands.size());
                     var put =
@@ -73,15 +75,18 @@ record PromotionEntry(
                 });
         return new CommittedEntry(
                 new LogPosition(entryTerm, new LogIndex(at.index() + 1)),
-                ByteBuffer.wrap(EntryCodec.encode(System.currentTimeMillis() * 1_000, commands)));
+                ByteBuffer.wrap(EntryCodec.encode(micros, commands)));
     }
 
     /// Returns the settings to write; an empty value removes one.
-    private Map<String, Optional<byte[]>> settings(ReadView state, Timelines.Timeline timeline) {
+    private Map<String, Optional<byte[]>> settings(
+            ReadView state, Timelines.Timeline timeline, long micros) {
         var settings = new TreeMap<String, Optional<byte[]>>();
         settings.put(Fence.SETTING, Optional.empty());
         settings.put(Timelines.SETTING, text(Timelines.of(state).then(timeline).text()));
         settings.put(Founders.SETTING, text(MembershipText.format(founders)));
+        settings.put(ArchiveFork.STATUS, Optional.empty());
+        settings.put(ArchiveFork.SETTING, Optional.ofNullable(ArchiveFork.leaving(state, micros)));
         if (!isLossless && Forks.areNeeded(state)) {
             settings.put(
                     Forks.setting(state.position()), Optional.of(Forks.value(state.position())));

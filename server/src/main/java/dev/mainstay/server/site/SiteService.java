@@ -165,7 +165,7 @@ public final class SiteService {
     }
 
     private Map<String, String> promote(Map<String, String> request)
-            throws LogOperationException, IOException {
+            throws LogOperationException, IOException, InterruptedException {
         if (!gateway.isStandbyCluster()) {
             return requirePromoted();
         }
@@ -174,7 +174,8 @@ public final class SiteService {
         if (promotion.isUnderWay()) {
             return DONE;
         }
-        if (promotion.isPrimaryAlive() && !isForced(request)) {
+        var following = node.standbyLog().file().get();
+        if (!following.followsArchive() && promotion.isPrimaryAlive() && !isForced(request)) {
             throw SiteNode.refusal(
                     "the primary is alive: mainstay site switchover loses nothing. To promote"
                             + " anyway, add --force");
@@ -185,7 +186,9 @@ public final class SiteService {
                     "another standby has been promoted. To follow it: mainstay site follow %s. To promote anyway, add --force"
                             .formatted(successor));
         }
-        return promotion.commit(promotion.prepare(), false);
+        return following.followsArchive()
+                ? new ArchiveTakeover(node, promotion, following, isForced(request)).run()
+                : promotion.commit(promotion.prepare(), false);
     }
 
     private Map<String, String> switchOver()
@@ -217,7 +220,11 @@ public final class SiteService {
                             node.call(
                                     member.grpcAddress(),
                                     "Point",
-                                    Map.of("sources", String.join(",", sources)),
+                                    Map.of(
+                                            "sources",
+                                            String.join(",", sources),
+                                            "force",
+                                            text(request, "force")),
                                     CALL_TIMEOUT);
                 } catch (LogOperationException _) {
                     // The node learns of the primary from the others when it is back.
@@ -327,7 +334,7 @@ public final class SiteService {
         node.standbyLog()
                 .file()
                 .update(own ->
-                        own.sources().equals(sources) && own.followsArchive()
+                        own.sources().equals(sources) && own.followsArchive() && !isForced(request)
                                 ? own
                                 : own.pointedAt(sources));
         return DONE;

@@ -1,7 +1,8 @@
 /// A second site: promoting a standby cluster, switching between the sites, and fencing an old
 /// primary. `server.follow` does the replication. Start at [SiteService].
 ///
-/// - On a standby: [Promotion] with its [PromotionEntry], and [SiteSwitchover].
+/// - On a standby: [Promotion] with its [PromotionEntry]. [SiteSwitchover] and [ArchiveTakeover]
+///   add the steps of a planned switch, and those of a standby that follows an archive.
 /// - On a primary: [Fencing], and [SiteWatch], which notices that another site has taken over.
 /// - A node changes sides by a [RoleChange], under one of the [SiteIds]. [ForkImages] sets a fenced
 ///   state back, and saves a diverged one.

@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -31,15 +32,18 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster's part of an archive: a top folder that only this cluster writes and prunes. A
-/// restored or promoted cluster begins another timeline, so it cannot damage the original's.
+/// One cluster's part of an archive: a top folder that only this cluster writes. A restored or
+/// promoted cluster begins another timeline, so it cannot damage the original's.
 ///
 /// A file never changes, and its name determines its content. So two members that write at once do
 /// no harm. Thread-safe.
 public final class ArchiveFolder {
     private static final String TRIAL = "-trial";
-    private static final Pattern NAME =
-            Pattern.compile("[0-9a-f]{16}-[0-9]{8}T[0-9]{9}Z(" + TRIAL + ")?");
+
+    /// Matches a timeline's name, without a group.
+    static final String NAME_PATTERN = "[0-9a-f]{16}-[0-9]{8}T[0-9]{9}Z(?:" + TRIAL + ")?";
+
+    private static final Pattern NAME = Pattern.compile(NAME_PATTERN);
     private static final Pattern TWO_NUMBERS = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
     private static final DateTimeFormatter CREATED =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'").withZone(ZoneOffset.UTC);
@@ -89,6 +93,12 @@ public final class ArchiveFolder {
         return HexFormat.fromHexDigitsToLong(name, 0, 16);
     }
 
+    /// Returns when the timeline was created, by the clock of its first leader.
+    public long createdMicros() {
+        var created = CREATED.parse(name.substring(17, name.indexOf('Z') + 1), Instant::from);
+        return ChronoUnit.MICROS.between(Instant.EPOCH, created);
+    }
+
     public boolean isTrial() {
         return name.endsWith(TRIAL);
     }
@@ -129,9 +139,14 @@ public final class ArchiveFolder {
     /// Like [#list], without the base backups that lack a file or whose manifest is damaged.
     public FolderListing listWhole() throws IOException {
         var all = list();
+        return new FolderListing(all.segments(), whole(all.backups()), all.idleMarks(), all.gaps());
+    }
+
+    /// Returns those of the timeline's base backups that have a readable manifest and all files.
+    public List<BaseBackup> whole(List<BaseBackup> backups) throws IOException {
         var contents = contents();
         var whole = new ArrayList<BaseBackup>();
-        for (var backup : all.backups()) {
+        for (var backup : backups) {
             try {
                 if (read(backup).files().stream()
                         .allMatch(file -> contents.containsKey(file.hash()))) {
@@ -144,7 +159,7 @@ public final class ArchiveFolder {
                 // The manifest is damaged, or has just been pruned.
             }
         }
-        return new FolderListing(all.segments(), whole, all.idleMarks(), all.gaps());
+        return whole;
     }
 
     private <T> List<T> listPairs(String folder, BiFunction<Long, Long, T> create)

@@ -8,43 +8,64 @@ import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.statemachine.mvcc.Position;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Follows one timeline of an archive: gives its newest base backup, and its log as it grows.
+/// Follows one [Lineage] of an archive: gives its newest base backup, and its log as it grows. The
+/// [FollowedTimeline] is chosen when the reader opens; [#isLeft] tells when to open another reader.
 ///
 /// A reader that continues where its last read ended keeps the segment open, so each segment is
-/// downloaded once. A read at the end of the log costs one listing. Thread-safe.
+/// downloaded once. A read at the end of the log lists the new segments and the timelines' names.
+/// Thread-safe.
 public final class ArchiveReader implements EntrySource, AutoCloseable {
     /// What an entry counts against the size of a read, besides its commands.
     private static final int ENTRY_BYTES = 32;
 
-    private final ArchiveFolder timeline;
+    /// How often all timelines are listed while another one may yet take over.
+    private static final Duration REVIEW = Duration.ofSeconds(10);
+
+    /// A timeline that is silent for this long while another one goes on is taken for dead.
+    private static final Duration SILENCE = Duration.ofMinutes(5);
+
+    private final ArchiveFolder folder;
+    private FollowedTimeline followed;
+    private Deadline nextReview = Deadline.now();
+    private boolean isLeft;
 
     /// The segments that the last listing found, ordered by their last index.
-    private List<LogSegment> listed = List.of();
+    private List<StoredSegment> listed = List.of();
+
+    /// Whether `listed` has been filled from `followed`, which saves the first listing.
+    private boolean hasStarted;
 
     /// The segment that the last read ended in.
     private @Nullable SegmentContent open;
 
-    /// The last index that was read from `open`.
+    /// The last index that was read from `open`, and the last that may be read.
     private long openAfter;
 
-    private ArchiveReader(ArchiveFolder timeline) {
-        this.timeline = timeline;
+    private long openEnd;
+
+    private ArchiveReader(FollowedTimeline followed) {
+        this.followed = followed;
+        folder = followed.timeline().folder();
     }
 
-    /// @param timeline the start of a timeline's name; null if the archive has only one cluster's
-    public static ArchiveReader open(String url, ArchiveAccess access, @Nullable String timeline)
+    /// @param timeline the start of the name of the timeline to begin with; null for the newest
+    /// @param reached the timeline that the caller's state has reached; empty if it is not known
+    public static ArchiveReader open(
+            String url, ArchiveAccess access, @Nullable String timeline, String reached)
             throws IOException {
         var files = ArchiveFiles.open(url, access);
         try {
-            var chosen = FolderChoice.only(FolderChoice.candidates(files, timeline));
-            chosen.checkAccess();
+            var chosen = FollowedTimeline.choose(TimelineTree.read(files), timeline, reached);
+            chosen.timeline().folder().checkAccess();
             return new ArchiveReader(chosen);
         } catch (IOException e) {
             files.close();
@@ -52,25 +73,35 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
         }
     }
 
-    /// Returns the name of the timeline that this reader follows.
-    public String timeline() {
-        return timeline.name();
+    /// Returns the timeline that this reader follows, as it was last listed.
+    public synchronized FollowedTimeline followed() {
+        return followed;
     }
 
-    /// Returns the id of the cluster that writes the timeline.
-    public long clusterId() {
-        return timeline.clusterId();
+    /// Returns the promotions that the followed cluster's state names; null if the timeline has not
+    /// recorded them.
+    public @Nullable String promotions() throws IOException {
+        return followed().timeline().history().isRecorded()
+                ? TimelineHistory.promotions(folder)
+                : null;
+    }
+
+    /// Returns whether a promoted cluster has taken over in a later timeline.
+    public synchronized boolean isLeft() {
+        return isLeft;
     }
 
     /// Writes the state of the newest base backup into `directory`, unmodified, and returns its
     /// position.
     public Position writeNewestBase(Path directory) throws IOException {
-        var backups = timeline.backups();
+        var lineage = Lineage.read(folder);
+        var backups = lineage.listWhole().backups();
         if (backups.isEmpty()) {
-            throw new IOException("the timeline " + timeline.name() + " has no base backup");
+            throw new IOException("the timeline " + folder.name() + " has no base backup");
         }
-        var manifest = timeline.read(backups.getLast());
-        timeline.download(manifest, directory, TransferMonitor.NONE);
+        var holder = lineage.folderOf(backups.getLast());
+        var manifest = holder.read(backups.getLast());
+        holder.download(manifest, directory, TransferMonitor.NONE);
         return manifest.digest().position();
     }
 
@@ -90,7 +121,7 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
                 var entry = Objects.requireNonNull(content.nextAfter(openAfter));
                 entries.add(entry);
                 bytes += ENTRY_BYTES + entry.bytes().remaining();
-                if (++openAfter == content.digest().position().index()) {
+                if (++openAfter == openEnd) {
                     closeSegment();
                     break;
                 }
@@ -105,44 +136,69 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
 
     private @Nullable SegmentContent openAfter(long after) throws IOException {
         closeSegment();
-        var segment = findAfter(after);
-        if (segment == null) {
-            listed = timeline.segmentsAfter(after);
-            segment = findAfter(after);
+        if (!hasStarted) {
+            hasStarted = true;
+            listed = followed.lineage().chainAfter(after);
         }
-        if (segment != null) {
-            open = timeline.read(segment, TransferMonitor.NONE);
-        } else if (listed.isEmpty()) {
+        if (findAfter(after) == null) {
+            listed =
+                    folder.segmentsAfter(after).stream()
+                            .map(file -> new StoredSegment(folder, file, file.end()))
+                            .toList();
+        }
+        if (listed.isEmpty()) {
             // An archive that is not mounted must not look like an idle cluster.
-            timeline.checkAccess();
-            requireNoSuccessor();
-        } else if (timeline.backups().stream().anyMatch(backup -> backup.at().index() > after)) {
-            throw new EntriesGoneException(after + 1, listed.getFirst().first());
+            folder.checkAccess();
+            reviewTimelines();
+            return null;
         }
+        if (findAfter(after) == null) {
+            listAncestors(after);
+        }
+        var segment = Objects.requireNonNull(findAfter(after));
+        openEnd = segment.end().index();
+        open = segment.read(TransferMonitor.NONE);
         return open;
     }
 
-    /// Throws if the cluster has left this timeline for a later one, as it does after a promotion,
-    /// or when archiving is turned off and on. That must not look like an idle cluster either.
-    private void requireNoSuccessor() throws IOException {
-        for (var other : ArchiveFolder.all(timeline.files())) {
-            boolean isLater =
-                    other.clusterId() == clusterId() && other.name().compareTo(timeline()) > 0;
-            var theirs = isLater ? other.backups() : List.<BaseBackup>of();
-            if (!theirs.isEmpty()
-                    && timeline.list().windows().stream()
-                            .allMatch(own ->
-                                    own.newest().micros() < theirs.getFirst().at().micros())) {
-                throw new IOException(
-                        "the cluster now archives into another timeline. To go on: mainstay site follow %s#%s"
-                                .formatted(timeline.files().url(), other.name()));
-            }
+    /// Lists the segments after an index that is before the timeline's next segment, and throws if
+    /// no ancestor has them either.
+    private void listAncestors(long after) throws IOException {
+        long next = listed.getFirst().file().first();
+        var lineage = Lineage.read(folder);
+        listed = lineage.chainAfter(after);
+        if (!listed.isEmpty()) {
+            return;
+        }
+        if (lineage.listWhole().backups().stream()
+                .anyMatch(backup -> backup.at().index() > after)) {
+            throw new EntriesGoneException(after + 1, next);
+        }
+        throw new IOException(
+                "the log entries %d to %d are not in the archive, and %s has no later base backup yet"
+                        .formatted(after + 1, next - 1, folder.name()));
+    }
+
+    /// Notices that another timeline has taken over, which must not look like an idle cluster
+    /// either.
+    private void reviewTimelines() throws IOException {
+        var names = ArchiveFolder.all(folder.files()).stream().map(ArchiveFolder::name).toList();
+        if (followed.knowsAll(names) && (followed.isSettled() || !nextReview.hasPassed())) {
+            return;
+        }
+        var now = FollowedTimeline.choose(TimelineTree.read(folder.files()), folder.name(), "");
+        isLeft = !now.timeline().name().equals(folder.name());
+        if (!isLeft) {
+            now.requireCurrent(SILENCE);
+            followed = now;
+            nextReview = Deadline.in(REVIEW);
         }
     }
 
-    private @Nullable LogSegment findAfter(long after) {
+    private @Nullable StoredSegment findAfter(long after) {
         return listed.stream()
-                .filter(segment -> segment.first() <= after + 1 && segment.last() > after)
+                .filter(segment ->
+                        segment.file().first() <= after + 1 && segment.end().index() > after)
                 .findFirst()
                 .orElse(null);
     }
@@ -161,6 +217,6 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
     @Override
     public synchronized void close() {
         closeSegment();
-        timeline.files().close();
+        folder.files().close();
     }
 }

@@ -6,7 +6,10 @@
 ///   name for a position.
 /// - [SegmentContent] and [BackupManifest] are the contents of those files. Each has a
 ///   [StateDigest] from the running cluster.
-/// - [FolderChoice] picks the timeline for a reader, and [ArchiveReader] follows one.
+/// - [TimelineHistory] says how a timeline began, and makes an [ArchivedTimeline] of its listing.
+///   [TimelineTree] relates all of them. A [Lineage] joins a timeline to its ancestors, and its
+///   [StoredSegment]s end at the forks.
+/// - [ArchiveReader] reads the [FollowedTimeline] of a standby.
 @NullMarked
 package dev.mainstay.server.archive.folder;
 

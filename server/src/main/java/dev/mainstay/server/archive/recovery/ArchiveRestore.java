@@ -3,7 +3,6 @@ package dev.mainstay.server.archive.recovery;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.BackupManifest;
 import dev.mainstay.server.archive.folder.LogPoint;
-import dev.mainstay.server.archive.folder.LogSegment;
 import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.backup.InitialState;
@@ -28,7 +27,7 @@ public final class ArchiveRestore implements InitialState {
         timeline = plan.timeline();
         manifest = timeline.read(plan.backup());
         backupBytes = storedBytes(timeline, manifest);
-        logBytes = plan.segments().stream().mapToLong(LogSegment::bytes).sum();
+        logBytes = plan.segments().stream().mapToLong(segment -> segment.file().bytes()).sum();
     }
 
     /// Prepares a restore, which finds a damaged file when it reads that file.
@@ -66,7 +65,7 @@ public final class ArchiveRestore implements InitialState {
             timeline.files().check(timeline.path(file.storedName()), monitor);
         }
         for (var segment : plan.segments()) {
-            timeline.files().check(timeline.path(segment.name()), monitor);
+            timeline.files().check(segment.path(), monitor);
         }
         progress.say(
                 "the base backup of %s and %d log segments are whole"
@@ -80,8 +79,10 @@ public final class ArchiveRestore implements InitialState {
         timeline.download(manifest, image, progress.begin("fetching the base backup", backupBytes));
         StateDigest reached;
         try {
-            try (var replay = new LogReplay(timeline, image)) {
-                replay.expect(manifest.digest(), plan.backup().name());
+            try (var replay = new LogReplay(image)) {
+                replay.expect(
+                        manifest.digest(),
+                        timeline.files().url(timeline.path(plan.backup().name())));
                 long begin = System.nanoTime();
                 replay.replay(
                         plan.segments(),

@@ -2,12 +2,18 @@ package dev.mainstay.server.archive.recovery;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.ArchivedTimeline;
 import dev.mainstay.server.archive.folder.BaseBackup;
 import dev.mainstay.server.archive.folder.FolderListing;
+import dev.mainstay.server.archive.folder.Lineage;
 import dev.mainstay.server.archive.folder.LogPoint;
 import dev.mainstay.server.archive.folder.LogSegment;
 import dev.mainstay.server.archive.folder.RecoveryWindow;
 import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.folder.StoredSegment;
+import dev.mainstay.server.archive.folder.TimelineHistory;
+import dev.mainstay.server.archive.folder.TimelineTree;
+import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.statemachine.storage.StorageFailure;
@@ -18,12 +24,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Proves that a timeline restores, by restoring all of it in a scratch directory.
 ///
 /// Each base backup must give its digest. From the first base backup of each window, the replayed
 /// log must give the digests that the cluster had at each segment's end and at each later base
 /// backup. Segments that overlap must agree, and a gap must be one that the cluster has recorded.
+/// The log of a promoted cluster is replayed from the last base backup before its fork.
 public final class ArchiveVerification {
     private final ArchiveFolder timeline;
     private final Path image;
@@ -36,10 +44,39 @@ public final class ArchiveVerification {
         this.progress = progress;
     }
 
+    /// Verifies the timelines among which a restore chooses, and that their newest states can be
+    /// restored.
+    ///
+    /// @param timelinePrefix see [TimelineTree#candidates]
+    public static void runAll(
+            ArchiveFiles files,
+            @Nullable String timelinePrefix,
+            Path image,
+            RecoveryProgress progress)
+            throws IOException {
+        var tree = TimelineTree.read(files);
+        var candidates = tree.candidates(timelinePrefix);
+        for (var timeline : candidates) {
+            new ArchiveVerification(timeline.folder(), image, progress).run();
+        }
+        var current = tree.current(candidates);
+        for (var timeline : current) {
+            var _ = TimelineChoice.requireEnd(tree.lineage(timeline));
+        }
+        if (current.size() > 1) {
+            progress.say(
+                    "a restore of the newest state needs --timeline, to choose between "
+                            + String.join(
+                                    " and ",
+                                    current.stream().map(ArchivedTimeline::name).toList()));
+        }
+    }
+
     /// Throws at the first fault, naming the file.
     public void run() throws IOException {
         timeline.checkAccess();
-        var listing = timeline.list();
+        var lineage = Lineage.read(timeline);
+        var listing = lineage.timeline().listing();
         for (var window : listing.windows()) {
             var lost = listing.lostAfter(window);
             if (lost != null) {
@@ -49,8 +86,9 @@ public final class ArchiveVerification {
         checkEmptyFiles(listing);
         checkSegments(listing.segments());
         try {
-            for (var window : listing.windows()) {
-                verify(listing, window);
+            for (var whole : lineage.ownWindows(lineage.listing())) {
+                var window = fromLastInherited(lineage, whole);
+                verify(lineage, window);
                 progress.say(
                         "verified %s: %s, %d base backups"
                                 .formatted(timeline.name(), window, window.backups().size()));
@@ -68,8 +106,17 @@ public final class ArchiveVerification {
         }
     }
 
+    /// Leaves the earlier base backups of the ancestors to the verification of their own timelines.
+    private static RecoveryWindow fromLastInherited(Lineage lineage, RecoveryWindow window) {
+        var backups = window.backups();
+        var own = lineage.timeline().listing().backups();
+        int inherited = (int) backups.stream().filter(backup -> !own.contains(backup)).count();
+        return new RecoveryWindow(
+                backups.subList(Math.max(0, inherited - 1), backups.size()), window.newest());
+    }
+
     private void checkEmptyFiles(FolderListing listing) throws IOException {
-        var names = new ArrayList<String>();
+        var names = new ArrayList<>(TimelineHistory.files(timeline));
         timeline.restorePoints().forEach(point -> names.add(point.name()));
         listing.gaps().forEach(gap -> names.add(gap.name()));
         listing.idleMarks().forEach(mark -> names.add(mark.name()));
@@ -110,14 +157,15 @@ public final class ArchiveVerification {
         }
     }
 
-    private void verify(FolderListing listing, RecoveryWindow window) throws IOException {
+    private void verify(Lineage lineage, RecoveryWindow window) throws IOException {
         var digests = new LinkedHashMap<String, StateDigest>();
         // The oldest comes last, and stays in the scratch directory for the replay.
         for (var backup : window.backups().reversed()) {
-            digests.put(backup.name(), fetch(backup));
+            var holder = lineage.folderOf(backup);
+            digests.put(url(holder, backup), fetch(holder, backup));
         }
-        var segments = listing.chainAfter(window.oldest().index());
-        try (var replay = new LogReplay(timeline, image)) {
+        var segments = lineage.chainAfter(window.oldest().index());
+        try (var replay = new LogReplay(image)) {
             for (var digest : digests.entrySet()) {
                 replay.expect(digest.getValue(), digest.getKey());
             }
@@ -125,28 +173,34 @@ public final class ArchiveVerification {
             replay.replay(
                     segments,
                     RecoveryTarget.ofIndex(window.newest().index()),
-                    progress.begin("replaying the log", bytes(segments)));
+                    progress.begin(
+                            "replaying the log",
+                            bytes(segments.stream().map(StoredSegment::file).toList())));
             progress.say(replay.describeSpeed(System.nanoTime() - begin));
             if (!segments.isEmpty()) {
-                replay.checkContent(segments.getLast().name());
+                replay.checkContent(segments.getLast().url());
             }
         }
     }
 
     /// Puts a base backup into the scratch directory, checks it, and returns its digest.
-    private StateDigest fetch(BaseBackup backup) throws IOException {
-        var manifest = timeline.read(backup);
+    private StateDigest fetch(ArchiveFolder holder, BaseBackup backup) throws IOException {
+        var manifest = holder.read(backup);
         DurableFiles.deleteTree(image);
         var phase = "checking the base backup of " + LogPoint.timeText(backup.at().micros());
-        timeline.download(
+        holder.download(
                 manifest,
                 image,
-                progress.begin(phase, ArchiveRestore.storedBytes(timeline, manifest)));
-        try (var state = new LogReplay(timeline, image)) {
-            state.expect(manifest.digest(), backup.name());
-            state.checkContent(backup.name());
+                progress.begin(phase, ArchiveRestore.storedBytes(holder, manifest)));
+        try (var state = new LogReplay(image)) {
+            state.expect(manifest.digest(), url(holder, backup));
+            state.checkContent(url(holder, backup));
         }
         return manifest.digest();
+    }
+
+    private static String url(ArchiveFolder holder, BaseBackup backup) {
+        return holder.files().url(holder.path(backup.name()));
     }
 
     private static long bytes(List<LogSegment> segments) {

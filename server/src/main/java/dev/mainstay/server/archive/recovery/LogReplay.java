@@ -2,10 +2,9 @@ package dev.mainstay.server.archive.recovery;
 
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.Entry;
-import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.LogPoint;
-import dev.mainstay.server.archive.folder.LogSegment;
 import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.folder.StoredSegment;
 import dev.mainstay.server.archive.store.DamagedFileException;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.statemachine.MvccStore;
@@ -34,17 +33,15 @@ final class LogReplay implements AutoCloseable {
     /// Garbage is collected between entries, as on a node.
     private static final int GARBAGE_STEPS_MAX = 4;
 
-    private final ArchiveFolder timeline;
     private final RocksByteStore bytes;
     private final Store store;
     private final Map<Long, List<Expected>> expected = new HashMap<>();
     private long entries;
     private long entryBytes;
 
-    private record Expected(StateDigest digest, String file) {}
+    private record Expected(StateDigest digest, String url) {}
 
-    LogReplay(ArchiveFolder timeline, Path image) {
-        this.timeline = timeline;
+    LogReplay(Path image) {
         bytes = RocksByteStore.open(image, SETTINGS);
         try {
             store = MvccStore.open(bytes, new ChangeFeed(1), StoreSettings.DEFAULT);
@@ -55,9 +52,9 @@ final class LogReplay implements AutoCloseable {
     }
 
     /// Demands a digest at its position, now or when the replay gets there.
-    void expect(StateDigest digest, String file) throws IOException {
+    void expect(StateDigest digest, String url) throws IOException {
         expected.computeIfAbsent(digest.position().index(), _ -> new ArrayList<>())
-                .add(new Expected(digest, file));
+                .add(new Expected(digest, url));
         compare();
     }
 
@@ -67,30 +64,29 @@ final class LogReplay implements AutoCloseable {
             if (!claim.digest.equals(StateDigest.of(store))) {
                 throw new IOException(
                         "the state at log index %d does not match the digest in %s"
-                                .formatted(
-                                        store.position().index(),
-                                        timeline.files().url(timeline.path(claim.file))));
+                                .formatted(store.position().index(), claim.url));
             }
         }
     }
 
     /// Scans the state, and throws unless its content gives its digest.
-    void checkContent(String file) throws IOException {
+    void checkContent(String url) throws IOException {
         if (store.recomputeDigest().state() != store.digest().state()) {
             throw new DamagedFileException(
-                    timeline.files().url(timeline.path(file)),
-                    "the state that it leads to does not match its digest");
+                    url, "the state that it leads to does not match its digest");
         }
     }
 
     /// Applies the segments' entries up to a target. Only [#close] may follow a target LSN.
-    void replay(List<LogSegment> segments, RecoveryTarget target, TransferMonitor monitor)
+    void replay(List<StoredSegment> segments, RecoveryTarget target, TransferMonitor monitor)
             throws IOException {
         for (var segment : segments) {
-            try (var content = timeline.read(segment, monitor)) {
-                expect(content.digest(), segment.name());
+            try (var content = segment.read(monitor)) {
+                if (!segment.isCut()) {
+                    expect(content.digest(), segment.url());
+                }
                 boolean endsHere = target.measure(segment.end()) >= target.value();
-                while (store.position().index() < segment.last()) {
+                while (store.position().index() < segment.end().index()) {
                     var entry = Objects.requireNonNull(content.nextAfter(store.position().index()));
                     if (endsHere && stopsBefore(entry, target)) {
                         return;

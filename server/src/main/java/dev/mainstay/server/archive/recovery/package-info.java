@@ -1,7 +1,7 @@
 /// Point-in-time recovery, in the process of a command.
 ///
-/// - [RecoveryPlan] chooses the files that lead to a [RecoveryTarget], and [ArchiveRestore] checks
-///   them and builds the state.
+/// - [TimelineChoice] finds the timeline that a [RecoveryTarget] means. [RecoveryPlan] chooses the
+///   files that lead there, and [ArchiveRestore] checks them and builds the state.
 /// - [ArchiveVerification] proves that a whole timeline restores.
 /// - Both apply the log with [LogReplay], and report to a [RecoveryProgress].
 @NullMarked

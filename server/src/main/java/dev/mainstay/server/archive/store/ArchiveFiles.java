@@ -200,6 +200,11 @@ public final class ArchiveFiles implements AutoCloseable {
         store.delete(name);
     }
 
+    /// Removes a top folder whose files have been deleted.
+    public void deleteEmptyFolder(String folder) throws IOException {
+        store.deleteEmptyFolder(folder);
+    }
+
     /// Deletes what writers that died more than a day ago have left below a top folder.
     public void deleteUnfinished(String folder) throws IOException {
         store.deleteUnfinished(folder);

@@ -128,6 +128,18 @@ final class DirectoryStore implements ObjectStore {
     }
 
     @Override
+    public void deleteEmptyFolder(String folder) throws IOException {
+        var top = root.resolve(folder);
+        DurableFiles.deleteTree(top.resolve(UNFINISHED));
+        try (var inner = Files.list(top)) {
+            for (var directory : inner.filter(Files::isDirectory).toList()) {
+                Files.delete(directory);
+            }
+        }
+        Files.delete(top);
+    }
+
+    @Override
     public void deleteUnfinished(String folder) throws IOException {
         var limit = Instant.now().minus(Duration.ofDays(1));
         var unfinished = folder + "/" + UNFINISHED;

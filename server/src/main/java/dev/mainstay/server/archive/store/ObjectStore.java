@@ -27,6 +27,12 @@ interface ObjectStore extends AutoCloseable {
     /// Deletes a file, if it exists.
     void delete(String name) throws IOException;
 
+    /// Removes a top folder whose files have been deleted, with what its writers left unfinished. A
+    /// store without directories has nothing to remove.
+    default void deleteEmptyFolder(String folder) throws IOException {
+        deleteUnfinished(folder);
+    }
+
     /// Deletes what writers that died more than a day ago have left below a top folder.
     void deleteUnfinished(String folder) throws IOException;
 

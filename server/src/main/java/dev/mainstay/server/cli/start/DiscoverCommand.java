@@ -1,6 +1,6 @@
 package dev.mainstay.server.cli.start;
 
-import dev.mainstay.server.archive.folder.FolderChoice;
+import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.cli.terminal.Terminal;
 import dev.mainstay.server.config.BadConfig;
@@ -60,7 +60,7 @@ public final class DiscoverCommand implements Callable<Integer> {
             return false;
         }
         try (var files = ArchiveFiles.open(archive, config.archive())) {
-            return !FolderChoice.restorable(files).isEmpty();
+            return TimelineTree.read(files).hasBaseBackup();
         }
     }
 }

@@ -321,35 +321,20 @@ class RecoveryTest implements RecoveryProgress {
     }
 
     @Test
-    void aReader_failsAtTheEndOfATimeline_thatItsClusterHasLeft() throws IOException {
-        var _ = appendAndShip(2_000);
-        try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null)) {
-            append(3_000, commit());
-            var later = ArchiveFolder.create(files(), CLUSTER, false);
-            backUp(later);
-            assertThat(reader.readAfter(new LogIndex(0), 1)).containsExactly(log.get(1));
-            assertThatThrownBy(() -> reader.readAfter(new LogIndex(1), 1))
-                    .hasMessageEndingWith(later.name());
-
-            // The later timeline is that of a promoted standby, and the primary is alive.
-            timeline().touch(new FolderListing.IdleMark(1, 4_000).name());
-            assertThat(reader.readAfter(new LogIndex(1), 1)).isEmpty();
-        }
-    }
-
-    @Test
     void aRecordedGap_makesTwoWindows_andSendsAReaderToTheNewerBaseBackup() throws IOException {
         append(2_000, commit());
         timeline().touch(new FolderListing.Gap(1, 1).name());
         var _ = appendAndShip(3_000);
-        try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null)) {
-            assertThat(reader.readAfter(new LogIndex(0), 1)).isEmpty();
+        try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null, "")) {
+            assertThatThrownBy(() -> reader.readAfter(new LogIndex(0), 1))
+                    .hasMessageContaining("no later base backup yet");
+            assertThatThrownBy(() -> check(RecoveryTarget.NEWEST))
+                    .hasMessageContaining("could not archive its log after index 0");
             backUp(timeline());
             assertThatThrownBy(() -> reader.readAfter(new LogIndex(0), 1))
                     .isInstanceOf(EntriesGoneException.class);
             assertThat(reader.writeNewestBase(folder.resolve("base")))
                     .isEqualTo(store().position());
-            assertThat(reader.clusterId()).isEqualTo(CLUSTER);
         }
 
         assertThat(timeline().list().windows()).hasSize(2);
@@ -368,7 +353,7 @@ class RecoveryTest implements RecoveryProgress {
         var _ = ship(1);
         verify();
         assertThat(restore(RecoveryTarget.NEWEST)).containsExactly(1, 2, 3, 4);
-        try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null)) {
+        try (var reader = ArchiveReader.open(url(), ArchiveAccess.DEFAULT, null, "")) {
             for (int after : List.of(0, 1, 2, 0)) {
                 assertThat(reader.readAfter(new LogIndex(after), 1))
                         .containsExactly(log.get(after + 1));

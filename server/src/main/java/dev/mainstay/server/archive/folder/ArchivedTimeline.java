@@ -1,0 +1,128 @@
+package dev.mainstay.server.archive.folder;
+
+import dev.mainstay.server.archive.folder.FolderListing.Gap;
+import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
+import dev.mainstay.server.archive.folder.TimelineHistory.Parent;
+import java.io.IOException;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A timeline as the names of its files described it at one moment, and its relation to others.
+public record ArchivedTimeline(
+        ArchiveFolder folder, FolderListing listing, TimelineHistory history) {
+
+    /// Reads a timeline, which is empty if it does not exist.
+    public static ArchivedTimeline read(ArchiveFolder folder) throws IOException {
+        // The history is written before the log that it explains, so it is listed last.
+        return new ArchivedTimeline(folder, folder.list(), TimelineHistory.read(folder));
+    }
+
+    public String name() {
+        return folder.name();
+    }
+
+    public @Nullable Parent parent() {
+        return history.parent();
+    }
+
+    /// Returns the name of the database's first timeline.
+    public String root() {
+        var parent = parent();
+        return parent == null ? name() : parent.root();
+    }
+
+    /// Returns whether nothing is archived here. A leader that fails while it begins a timeline
+    /// leaves such a one behind.
+    public boolean isEmpty() {
+        return listing.segments().isEmpty() && listing.backups().isEmpty();
+    }
+
+    /// Returns the positions of the base backups and of the segments' ends, in one measure.
+    public LongStream positions(ToLongFunction<LogPoint> measure) {
+        return Stream.concat(
+                        listing.segments().stream().map(LogSegment::end),
+                        listing.backups().stream().map(BaseBackup::at))
+                .mapToLong(measure);
+    }
+
+    /// Returns the last index that the cluster is known to have had, archived or not; 0 for none.
+    public long lastIndex() {
+        return max(
+                positions(LogPoint::index),
+                listing.gaps().stream().mapToLong(Gap::last),
+                listing.idleMarks().stream().mapToLong(IdleMark::index));
+    }
+
+    public long lastLsn() {
+        return max(positions(LogPoint::lsn));
+    }
+
+    /// Returns the last time at which the cluster is known to have led; 0 for none.
+    public long untilMicros() {
+        return max(
+                positions(LogPoint::micros),
+                listing.segments().stream().mapToLong(LogSegment::untilMicros),
+                listing.idleMarks().stream().mapToLong(IdleMark::untilMicros));
+    }
+
+    private static long max(LongStream... numbers) {
+        return Stream.of(numbers).flatMapToLong(some -> some).max().orElse(0);
+    }
+
+    /// Returns the time from which the cluster took writes in this timeline.
+    public long beganMicros() {
+        var parent = parent();
+        return parent != null && parent.isPromotion()
+                ? parent.promotedMicros()
+                : positions(LogPoint::micros).reduce(folder.createdMicros(), Math::min);
+    }
+
+    /// Returns whether the timeline ends under a fence. Lifting a fence advances the LSN.
+    public boolean isFenced() {
+        return history.fencedLsn() >= lastLsn();
+    }
+
+    public boolean hasClusterOf(ArchivedTimeline other) {
+        return folder.clusterId() == other.folder.clusterId();
+    }
+
+    /// Returns whether `other` existed when this timeline began.
+    public boolean beganAfter(ArchivedTimeline other) {
+        return history.isRecorded()
+                ? history.earlier().containsKey(other.name())
+                : folder.createdMicros() > other.folder.createdMicros()
+                        && !other.history.earlier().containsKey(name());
+    }
+
+    /// Returns whether this timeline goes on where `other` ends, as far as positions can tell. That
+    /// is all that is known of a timeline that names no parent. The cluster's id alone would not
+    /// do, because an empty cluster may be given the id of an old one.
+    boolean goesOnFrom(ArchivedTimeline other) {
+        long end = other.lastLsn();
+        return hasClusterOf(other) && positions(LogPoint::lsn).allMatch(lsn -> lsn >= end);
+    }
+
+    /// Returns whether the cluster of an earlier timeline has run beside this one's, and has not
+    /// given way to it.
+    boolean ranBeside(ArchivedTimeline earlier) {
+        if (earlier.isFenced() && hasClusterOf(earlier)) {
+            return false;
+        }
+        var then = history.earlier().get(earlier.name());
+        if (then == null) {
+            return earlier.untilMicros() > folder.createdMicros();
+        }
+        // The last upload of a primary that has handed over may arrive late.
+        var parent = parent();
+        boolean isLateUpload =
+                parent != null
+                        && parent.name().equals(earlier.name())
+                        && earlier.lastLsn() <= parent.fork().lsn()
+                        && earlier.untilMicros() <= parent.promotedMicros();
+        return !isLateUpload
+                && (earlier.lastIndex() > then.index()
+                        || earlier.untilMicros() > then.untilMicros());
+    }
+}

@@ -1,0 +1,169 @@
+package dev.mainstay.server.site;
+
+import com.google.common.net.HostAndPort;
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.server.archive.folder.ArchiveReader;
+import dev.mainstay.server.archive.folder.ArchivedTimeline;
+import dev.mainstay.server.follow.ArchiveSource;
+import dev.mainstay.server.follow.Following;
+import dev.mainstay.server.follow.Probe;
+import dev.mainstay.server.group.ArchivePrimary;
+import dev.mainstay.support.Deadline;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/// The [Promotion] of a standby that follows an archive.
+///
+/// A node whose reads of the archive fail looks like one that has read everything. So this class
+/// lists the archive itself, and compares its end with the state that is to be promoted.
+///
+/// @param isForced whether to promote although the primary is alive, or the archive has more
+record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, boolean isForced) {
+
+    /// How long the nodes may try again to read the archive.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final int CONNECT_MILLIS = 2_000;
+
+    /// How much later than `archive_timeout` a primary's next file may arrive.
+    private static final Duration LATENESS = Duration.ofSeconds(5);
+
+    /// The longest wait for the next file of a primary that cannot be asked.
+    private static final Duration WATCH_MAX = Duration.ofSeconds(70);
+
+    Map<String, String> run() throws LogOperationException, IOException, InterruptedException {
+        // The entries that the standby has not read may name other addresses of the primary.
+        var unread = findUnread(promotion.catchUp());
+        boolean isSilenceCertain = isForced || askPrimary();
+        for (var deadline = Deadline.in(PATIENCE); !unread.isEmpty() && !deadline.hasPassed(); ) {
+            Thread.sleep(POLL);
+            unread = findUnread(promotion.catchUp());
+        }
+        requireNone(unread);
+        if (!isSilenceCertain) {
+            watchArchive();
+        }
+        var best = promotion.prepare();
+        unread = findUnread(best);
+        try {
+            requireNone(unread);
+        } catch (LogOperationException e) {
+            promotion.cancel();
+            throw e;
+        }
+        var report = new HashMap<>(promotion.commit(best, false));
+        report.put("unread", unread);
+        return report;
+    }
+
+    private void requireNone(String unread) throws LogOperationException {
+        if (!unread.isEmpty() && !isForced) {
+            throw SiteNode.refusal(
+                    "the standby has not read the archive to its end: %s. Nothing was changed. To promote without the rest, add --force"
+                            .formatted(unread));
+        }
+    }
+
+    private ArchiveReader open() throws IOException {
+        return ArchiveSource.parse(following.sources().getFirst())
+                .open(node.config.archive(), node.gateway.store(), following.isReplaceable());
+    }
+
+    /// Returns why a node may lack something that the archive has; empty if it has everything.
+    private String findUnread(Probe best) {
+        long index = best.position().index();
+        try (var archive = open()) {
+            var followed = archive.followed();
+            followed.requireCurrent(Duration.ZERO);
+            var history = ArchiveSource.history(archive);
+            if (Objects.requireNonNull(best.following()).isReplaceable()
+                    || (history != null && !history.continues(best.state().timelines(), index))) {
+                return "its data are not yet those of the timeline " + followed.timeline().name();
+            }
+            long end = followed.timeline().lastIndex();
+            if (index >= end) {
+                return "";
+            }
+            // A failure of this read is the cause that the operator needs.
+            var _ = archive.readAfter(new LogIndex(index), 1);
+            return "it is at log index %d, and the primary had reached %d".formatted(index, end);
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private ArchivePrimary primary() {
+        try (var view = node.gateway.store().openReadView()) {
+            return ArchivePrimary.of(view);
+        }
+    }
+
+    /// Fails if the primary answers that it takes writes. Returns whether each of its nodes has
+    /// shown that it takes none, by its answer or by a closed port.
+    private boolean askPrimary() throws LogOperationException {
+        var addresses = primary().addresses();
+        var answers = node.probeTwice(addresses);
+        for (var answer : answers.entrySet()) {
+            if (Promotion.takesWrites(answer.getValue())) {
+                throw alive("it answers at " + answer.getKey());
+            }
+        }
+        // With a loopback address, the standby that answers may be this very node.
+        return !addresses.isEmpty()
+                && answers.values().stream().noneMatch(Probe::isStandby)
+                && addresses.stream()
+                        .allMatch(address -> answers.containsKey(address) || isClosed(address));
+    }
+
+    private static boolean isClosed(String address) {
+        var parsed = HostAndPort.fromString(address);
+        try (var socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(parsed.getHost(), parsed.getPort()), CONNECT_MILLIS);
+            return false;
+        } catch (IOException e) {
+            return e instanceof ConnectException;
+        }
+    }
+
+    /// Waits until the primary's next file is overdue, and fails if it arrives.
+    private void watchArchive() throws LogOperationException, IOException, InterruptedException {
+        var timeout = primary().timeout();
+        try (var archive = open()) {
+            var before = archive.followed().timeline();
+            if (timeout.isZero() || before.isFenced()) {
+                return;
+            }
+            var period = timeout.plus(LATENESS);
+            var due = Instant.EPOCH.plus(before.untilMicros(), ChronoUnit.MICROS).plus(period);
+            var deadline =
+                    Deadline.in(Duration.between(Instant.now(), due))
+                            .earlier(Deadline.in(period))
+                            .earlier(Deadline.in(WATCH_MAX));
+            while (!deadline.hasPassed()) {
+                Thread.sleep(POLL);
+                var now = ArchivedTimeline.read(before.folder());
+                if (now.lastIndex() > before.lastIndex()
+                        || now.untilMicros() > before.untilMicros()) {
+                    throw alive("it has just written to the archive");
+                }
+            }
+        }
+    }
+
+    private static LogOperationException alive(String evidence) {
+        return SiteNode.refusal(
+                "the primary is alive: %s. Stop it first. To promote anyway, add --force"
+                        .formatted(evidence));
+    }
+}
