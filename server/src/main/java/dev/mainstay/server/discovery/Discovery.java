@@ -7,6 +7,7 @@ import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.config.SecretFile;
 import dev.mainstay.server.security.CertificateAuthority;
+import dev.mainstay.support.Deadline;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,11 +19,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out whether an empty node must join a cluster or create one. One thread uses it.
+/// Finds out whether an empty node must join a cluster or create one, and whether a recovery has
+/// replaced the cluster of a node with data. One thread uses it.
 ///
 /// Only the first of the peers creates a cluster, and only when **every** other peer answers that
 /// it is empty and has the same list. A majority would not do: the silent peer may hold the only
@@ -33,6 +38,9 @@ public final class Discovery implements AutoCloseable {
     private static final int SECRET_CHARS_MIN = 16;
     private static final int CONNECT_MILLIS = 2_000;
     private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /// How long a silent peer may delay a node's start.
+    private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(3);
 
     /// Tells whether this node's data directory has never been used. Any thread.
     public interface EmptyCheck {
@@ -119,6 +127,33 @@ public final class Discovery implements AutoCloseable {
                             + " the volumes mounted?");
         }
         return new Survey(members, obstacles);
+    }
+
+    /// Returns a peer on which a recovery has replaced `cluster`, if one answers soon.
+    public Optional<HostAndPort> findSuccessor(long cluster) throws InterruptedException {
+        var answers = new LinkedBlockingQueue<Optional<HostAndPort>>();
+        var others = config.cluster().peers().stream().filter(peer -> !peer.equals(self)).toList();
+        for (var peer : others) {
+            Thread.startVirtualThread(
+                    () -> answers.add(Optional.of(peer).filter(_ -> hasReplaced(peer, cluster))));
+        }
+        var deadline = Deadline.in(SUCCESSOR_WAIT);
+        for (int left = others.size(); left > 0; left--) {
+            var answer = answers.poll(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+            if (answer != null && answer.isPresent()) {
+                return answer;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasReplaced(HostAndPort peer, long cluster) {
+        try {
+            var replaced = ask(peer, "").replaced();
+            return replaced != null && replaced.contains(ReplacedClusters.text(cluster));
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private static String reason(IOException failure) {

@@ -9,11 +9,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ final class DiscoveryPort implements AutoCloseable {
     /// @param host the answering node's `advertise.host`
     /// @param peers its `cluster.peers`
     /// @param certificates by file name; empty unless they were requested and could be issued
+    /// @param replaced see [ReplacedClusters]; null from a node of release 0.3
     record Answer(
             String name,
             String host,
@@ -37,7 +40,8 @@ final class DiscoveryPort implements AutoCloseable {
             String peers,
             boolean isEmpty,
             boolean hasAuthority,
-            Map<String, String> certificates) {}
+            Map<String, String> certificates,
+            @Nullable List<String> replaced) {}
 
     private final NodeConfig config;
     private final byte[] secret;
@@ -119,7 +123,8 @@ final class DiscoveryPort implements AutoCloseable {
                 config.cluster().peers().toString(),
                 isEmpty,
                 CertificateAuthority.isIn(config.directory()),
-                issued);
+                issued,
+                ReplacedClusters.in(config.directory()));
     }
 
     @Override

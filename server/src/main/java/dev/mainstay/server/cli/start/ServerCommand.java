@@ -168,8 +168,15 @@ public final class ServerCommand implements Callable<Integer> {
                 OwnCertificates.createAuthority(loaded, true);
                 create(OwnCertificates.use(loaded));
             }
+            var watch = new SuccessorWatch(discovery, loaded.directory());
+            watch.check();
             joining.finish(start(OwnCertificates.use(loaded)));
-            new CountDownLatch(1).await();
+            try {
+                watch.run();
+            } catch (CommandFailure e) {
+                // An orderly stop would let the node acknowledge further writes.
+                Journal.fatal(START_FAILED, String.valueOf(e.getMessage()), null);
+            }
         }
     }
 
