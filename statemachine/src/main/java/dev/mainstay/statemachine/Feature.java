@@ -118,6 +118,9 @@ public enum Feature {
 
     /// The transaction ids that SQL shows rise across the cluster, and running ones are stored.
     TRANSACTION_SNAPSHOTS(4, "pg_current_snapshot"),
+
+    /// Every member refuses to read the history that an administrator has erased.
+    ERASED_HISTORY(4, "ha.erase_history"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -4,9 +4,11 @@ import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Command.RaiseHistoryFloor;
 import dev.mainstay.statemachine.command.Command.RaiseOutcomeFloor;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -148,6 +150,9 @@ final class Retention {
         floor = Math.min(floor, slots);
         long aged = revisionBefore(now, nowMicros, micros(limits.history()), history);
         neededFloor = Math.max(view.historyFloor(), Math.min(aged, slots));
+        if (neededFloor > Math.max(bound, view.historyFloor())) {
+            raiseHorizon(now, view, nowMicros, slots);
+        }
         long bytes = now.historyBytes() + Math.min(droppedBytes, limits.historyBytes() / 2);
         if (limits.historyBytes() > 0 && bytes > limits.historyBytes()) {
             // Drop a tenth of the history at a time, until it fits.
@@ -169,6 +174,19 @@ final class Retention {
         // Members collect garbage only after an entry, so an idle group needs entries to finish.
         if (isDue || now.isGarbageLeft()) {
             write.accept(new RaiseHistoryFloor(ids.next(), view.position().revision(), floor));
+        }
+    }
+
+    /// Closes the expired history to readers, where the recent bound keeps it stored. The horizon
+    /// rises in the same steps as the floor.
+    private void raiseHorizon(Store now, ReadView view, long nowMicros, long slots) {
+        long age = micros(limits.history());
+        long step = revisionBefore(now, nowMicros, age + age / STEPS, history);
+        if (Math.min(step, slots) > Math.max(view.historyFloor(), HistoryHorizon.expired(view))) {
+            var name = HistoryHorizon.EXPIRED;
+            var old = Objects.requireNonNullElse(view.setting(name), new byte[0]);
+            var value = HistoryHorizon.encode(neededFloor);
+            write.accept(new PutSetting(ids.next(), view.position().revision(), name, value, old));
         }
     }
 

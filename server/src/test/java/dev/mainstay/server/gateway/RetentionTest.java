@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import dev.mainstay.statemachine.storage.RocksByteStore;
@@ -143,6 +144,7 @@ class RetentionTest {
             retention.enforce(true, NOW_MICROS);
             try (var view = small.openReadView()) {
                 assertThat(view.kvFloor()).isEqualTo(3);
+                assertThat(HistoryHorizon.of(view, 1)).isEqualTo(3);
             }
 
             write(small, new Write.Delete(slot));
@@ -150,7 +152,13 @@ class RetentionTest {
 
             try (var view = small.openReadView()) {
                 assertThat(view.kvFloor()).isGreaterThan(3);
+                // The recent bound keeps the rows stored, but not readable.
+                assertThat(view.historyFloor()).isZero();
+                assertThat(HistoryHorizon.of(view, 1)).isEqualTo(view.position().revision());
             }
+            long lsn = small.position().lsn();
+            retention.enforce(true, NOW_MICROS);
+            assertThat(small.position().lsn()).as("an idle group rests").isEqualTo(lsn);
         }
     }
 

@@ -193,6 +193,7 @@ public final class SessionCatalog {
 
     /// Returns the catalog of a past revision for the transaction's current statement.
     public CatalogSnapshot past(Transaction transaction, CatalogSnapshot present, long revision) {
+        PastState.checkNotErased(transaction, revision);
         var known = past;
         if (known == null
                 || known.pastRevision() != revision

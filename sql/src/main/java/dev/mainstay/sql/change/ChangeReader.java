@@ -71,7 +71,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     }
 
     private CatalogView catalogAtBegin(ReadView view) {
-        history.checkKept(view);
+        history.checkReadable(view, present.databaseOid());
         try (var changes = view.history().after(history.lsn())) {
             var first = changes.nextPart();
             return first == null
@@ -122,6 +122,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
             return isWhole;
         }
         try (var view = tables.transactions.store().open()) {
+            history.checkReadable(view, present.databaseOid());
             return history.read(
                     view,
                     part ->

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -74,8 +75,19 @@ public final class HistoryReader {
     }
 
     /// Throws 72000 if the view lacks some of the history that is still to be read.
-    void checkKept(ReadView view) {
-        long begin = view.history().begin();
+    private void checkKept(ReadView view) {
+        checkNotBefore(view.history().begin());
+    }
+
+    /// Like [#checkKept], for a reader that must also stay above a database's [HistoryHorizon].
+    void checkReadable(ReadView view, int database) {
+        long horizon = HistoryHorizon.of(view, database);
+        if (revision < horizon) {
+            checkNotBefore(view.history().lsnOf(horizon));
+        }
+    }
+
+    private void checkNotBefore(long begin) {
         if (lsn < begin) {
             throw new SqlException(
                             SqlState.SNAPSHOT_TOO_OLD,

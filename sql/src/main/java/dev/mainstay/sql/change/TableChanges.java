@@ -24,6 +24,11 @@ public final class TableChanges {
     public ChangeHistory of(Env env) {
         return new ChangeHistory() {
             @Override
+            public long erase(Erasure request) {
+                return new HistoryEraser(transactions, env).run(request);
+            }
+
+            @Override
             public long lsnOf(long revision) {
                 return RevisionLsns.lsnOf(transactions, revision);
             }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.txn.PointInTime;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,17 @@ public interface ChangeHistory {
     /// @param rowsMax the result ends with the transaction that reaches this many rows
     record Request(
             @Nullable Long after, @Nullable List<String> tables, long waitMicros, long rowsMax) {}
+
+    /// The arguments of `ha.erase_history`.
+    ///
+    /// @param before the point whose state stays readable; null for the present
+    /// @param patience how long to wait for replication slots
+    /// @param isForced whether to erase what a slot has not read by then
+    record Erasure(@Nullable PointInTime before, Duration patience, boolean isForced) {}
+
+    /// Makes the earlier states of the session's database unreadable, at once and for good. Returns
+    /// the LSN at which its history begins now.
+    long erase(Erasure request);
 
     /// Returns the LSN from which a revision of the etcd API is visible.
     long lsnOf(long revision);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.mvcc.History;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -30,14 +31,14 @@ public final class PastState implements AutoCloseable {
 
     /// Returns the revision that was the newest at a point, which is the same on every node. Waits
     /// until this node has every commit up to the point.
-    public static long revisionAt(PointInTime point, ReplicatedStore store) {
+    public static long revisionAt(PointInTime point, ReplicatedStore store, int database) {
         try (var view = store.open()) {
             if (point.isReachedBy(view.position())) {
-                return point.revision(view);
+                return point.revision(view, database);
             }
         }
         try (var view = store.open(Recency.STRICT)) {
-            return point.revision(view);
+            return point.revision(view, database);
         }
     }
 
@@ -45,27 +46,45 @@ public final class PastState implements AutoCloseable {
     /// It prefers that statement's snapshot, so that REPEATABLE READ keeps the past for a whole
     /// dump.
     public static PastState open(Transaction transaction, long revision) {
+        checkNotErased(transaction, revision);
+        int database = transaction.databaseOid();
         var snapshot = transaction.snapshots().view();
         if (snapshot.hasHistory() && snapshot.position().revision() >= revision) {
-            return checked(snapshot, false, revision);
+            return checked(snapshot, false, revision, database);
         }
         var view = transaction.store().open();
         try {
-            return checked(view, true, revision);
+            return checked(view, true, revision, database);
         } catch (RuntimeException e) {
             view.close();
             throw e;
         }
     }
 
-    /// Returns the state at a revision that a view has reached. The caller keeps the view open.
-    public static PastState of(ReadView view, long revision) {
-        return checked(view, false, revision);
+    /// Throws 72000 if a revision has been erased, also since the transaction took its snapshot.
+    public static void checkNotErased(Transaction transaction, long revision) {
+        int database = transaction.databaseOid();
+        var store = transaction.store();
+        if (revision
+                < HistoryHorizon.erased(store.record(HistoryHorizon.erasedKey(database).bytes()))) {
+            try (var view = store.open()) {
+                throw PointInTime.tooOld("revision " + revision, view, database);
+            }
+        }
     }
 
-    private static PastState checked(ReadView view, boolean ownsView, long revision) {
+    /// Returns the state of a running statement's snapshot, which no horizon limits. The view must
+    /// have reached the revision, and the caller keeps it open.
+    public static PastState of(ReadView view, long revision) {
         if (revision < view.historyFloor()) {
-            throw PointInTime.tooOld("revision " + revision, view);
+            throw PointInTime.tooOld("revision " + revision, view, 0);
+        }
+        return new PastState(view, false, revision);
+    }
+
+    private static PastState checked(ReadView view, boolean ownsView, long revision, int database) {
+        if (revision < HistoryHorizon.of(view, database)) {
+            throw PointInTime.tooOld("revision " + revision, view, database);
         }
         return new PastState(view, ownsView, revision);
     }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.time.Instant;
@@ -32,31 +33,40 @@ public record PointInTime(boolean isLsn, long value, String text) {
     /// 72000 for a point before the history begins.
     ///
     /// @param view a state that has reached the point, or else the cluster's newest state
-    long revision(ReadView view) {
+    long revision(ReadView view, int database) {
+        var history = view.history();
+        long horizon = Math.max(1, HistoryHorizon.of(view, database));
+        long revision = keptRevision(view);
+        if (revision < horizon || value < (isLsn ? history.begin() : history.microsOf(horizon))) {
+            throw tooOld(text, view, database);
+        }
+        return revision;
+    }
+
+    /// Like [#revision], but returns the history floor for an earlier point.
+    public long keptRevision(ReadView view) {
         if (!isReachedBy(view.position())
                 && (isLsn || value > ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))) {
             throw SqlErrors.invalidParameter(
                     "cannot read as of " + text + ", which is in the future");
         }
         var history = view.history();
-        long floor = Math.max(1, view.historyFloor());
-        if (value < (isLsn ? history.begin() : history.microsOf(floor))) {
-            throw tooOld(text, view);
-        }
-        return isLsn ? history.revisionAt(value) : history.revisionAtTime(value, floor);
+        return isLsn
+                ? history.revisionAt(Math.max(value, history.begin()))
+                : history.revisionAtTime(value, Math.max(1, view.historyFloor()));
     }
 
-    static SqlException tooOld(String point, ReadView view) {
-        var history = view.history();
-        var oldest =
-                Instant.EPOCH.plus(
-                        history.microsOf(Math.max(1, view.historyFloor())), ChronoUnit.MICROS);
+    static SqlException tooOld(String point, ReadView view, int database) {
+        long horizon = Math.max(1, HistoryHorizon.of(view, database));
+        var oldest = Instant.EPOCH.plus(view.history().microsOf(horizon), ChronoUnit.MICROS);
+        var cause =
+                horizon == HistoryHorizon.erased(view, database)
+                        ? "The earlier history was erased with ha.erase_history()."
+                        : "History is kept for ha.history_retention.";
         return new SqlException(
                         SqlState.SNAPSHOT_TOO_OLD,
                         "cannot read as of %s, because the history begins at %s"
                                 .formatted(point, TIME.format(oldest)))
-                .withHint(
-                        "History is kept for ha.history_retention. An older state needs a"
-                                + " restore.");
+                .withHint(cause + " An older state needs a restore.");
     }
 }

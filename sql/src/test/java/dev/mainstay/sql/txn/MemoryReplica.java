@@ -29,6 +29,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -394,6 +395,14 @@ public final class MemoryReplica implements ReplicatedStore {
         fold(Integer.MAX_VALUE);
         passRecentBound();
         apply(new Command.RaiseHistoryFloor(new TxnId(0, newId()), revision(), revision()));
+    }
+
+    /// Lets all history expire, as the leader does while the recent bound keeps it stored.
+    public void expireHistory() {
+        var value = HistoryHorizon.encode(revision());
+        apply(
+                new Command.PutSetting(
+                        new TxnId(0, newId()), revision(), HistoryHorizon.EXPIRED, value, null));
     }
 
     /// Sets what happens while the next commit is on its way to the log.

@@ -47,6 +47,9 @@ public final class CatalogPrefix {
     /// The one key that every change of the catalog writes.
     public static final byte EPOCH = 'E';
 
+    /// The revision before which the history of a database was erased.
+    public static final byte ERASED_HISTORY = 'F';
+
     /// A range of rows that no table uses any more, and that the leader will delete.
     public static final byte DEAD_RANGE = 'G';
 
