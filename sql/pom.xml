@@ -62,7 +62,7 @@
                 <id>tiny</id>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest,EmptyTableLoadTest</test>
+                  <test>ScriptsTest,IsolationTest,ThresholdPathsTest,EmptyTableLoadTest,RewindTableTest</test>
                   <forkCount>2</forkCount>
                   <reportNameSuffix>tiny</reportNameSuffix>
                   <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>

@@ -68,7 +68,8 @@ final class PastTableLookup implements PastTables {
             return find(
                     schema,
                     name,
-                    PastState.revisionAt(evaluate(point), work.transaction().store(), current.databaseOid()));
+                    PastState.revisionAt(
+                            evaluate(point), work.transaction().store(), current.databaseOid()));
         }
         long last = present == null ? lastRevisionWith(schema, name.relname()) : 0;
         return last == 0 ? null : find(schema, name, last);

@@ -83,6 +83,7 @@ import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.TypeNames;
+import dev.mainstay.sql.undo.SessionUndo;
 import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,6 +181,7 @@ public final class SqlEngine implements Engine {
                 tables.indexChecks(env),
                 changes.of(env),
                 new RowChangeTexts(env),
+                new SessionUndo(env, tables),
                 new SessionSequences(sequences, env));
     }
 

@@ -81,6 +81,18 @@ class AsOfTest {
     }
 
     @Test
+    void only_leavesOutTheChildrenOfThatTime() {
+        run("create table t (k int); create table c () inherits (t); insert into c values (2)");
+        run("create table p (k int) partition by list (k); create table q partition of p default");
+        run("insert into t values (1); insert into p values (3)");
+        var then = " for system_time as of " + now();
+
+        assertThat(ask("select * from only t" + then)).isEqualTo("1");
+        assertThat(ask("select count(*) from only p" + then)).isEqualTo("0");
+        assertThat(ask("select * from t" + then)).isEqualTo("1\n2");
+    }
+
+    @Test
     void aLookUp_usesTheIndexesOfThatTime() {
         var then = createRows();
         run("drop index t_v_idx; create index late on t ((k + 1)); delete from t; analyze t");

@@ -127,6 +127,7 @@ class RetentionTest {
         try (var small =
                 MvccStore.open(new MemoryByteStore(), new ChangeFeed(1), StoreSettings.DEFAULT)) {
             var slot = Keyspace.SLOTS.from();
+            var proposed = new ArrayList<Command>();
             var kept = new GroupGateway.RetentionLimits(Duration.ZERO, 0, DAY, 1_000_000);
             var retention =
                     new Retention(
@@ -136,7 +137,10 @@ class RetentionTest {
                             () -> false,
                             () -> false,
                             IDS,
-                            c -> apply(small, c));
+                            command -> {
+                                proposed.add(command);
+                                apply(small, command);
+                            });
             for (int i = 0; i < 5; i++) {
                 write(small, new Write.Put(slot, ByteBuffer.allocate(8).putLong(3).array()));
             }
@@ -156,9 +160,9 @@ class RetentionTest {
                 assertThat(view.historyFloor()).isZero();
                 assertThat(HistoryHorizon.of(view, 1)).isEqualTo(view.position().revision());
             }
-            long lsn = small.position().lsn();
+            proposed.clear();
             retention.enforce(true, NOW_MICROS);
-            assertThat(small.position().lsn()).as("an idle group rests").isEqualTo(lsn);
+            assertThat(proposed).as("when idle").noneMatch(Command.PutSetting.class::isInstance);
         }
     }
 

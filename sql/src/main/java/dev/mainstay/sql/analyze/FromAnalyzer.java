@@ -100,7 +100,7 @@ final class FromAnalyzer {
             return Item.of(
                     past == null
                             ? RangeTable.table(scope, name)
-                            : RangeTable.past(scope, past, name.alias()));
+                            : RangeTable.past(scope, past, name));
         } catch (SqlException e) {
             throw e.at(name.location() + 1);
         }

@@ -62,10 +62,12 @@ final class RangeTable {
                 entry(relation, isOnly, alias, isInFrom, null), alias == null ? relation.oid() : 0);
     }
 
-    static NamespaceItem past(QueryScope scope, PastTable table, @Nullable Alias alias) {
+    static NamespaceItem past(QueryScope scope, PastTable table, RangeVar name) {
         var relation = table.descriptor();
+        var alias = name.alias();
         return scope.add(
-                entry(relation, false, alias, true, table), alias == null ? relation.oid() : 0);
+                entry(relation, !name.inh(), alias, true, table),
+                alias == null ? relation.oid() : 0);
     }
 
     private static RangeEntry.Table entry(

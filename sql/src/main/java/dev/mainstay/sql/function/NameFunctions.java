@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions that convert between object names and oids, such as `format_type` and `to_regclass`.
 /// They use the session's [dev.mainstay.sql.type.ObjectNames].
-final class NameFunctions {
+public final class NameFunctions {
 
     private NameFunctions() {}
 
     static void register(Builtins builtins) {
-        builtins.two("format_type", (call, a, b) -> a == null ? null : type(call, int8(a), b))
+        builtins.two(
+                        "format_type",
+                        (call, a, b) -> a == null ? null : formatType(call.env(), int8(a), b))
                 .one("oidvectortypes", (call, a) -> types(call, array(a)))
                 .one("text_regclass", (call, a) -> read(call, Oids.REGCLASS, text(a)))
                 .two("parse_ident", (_, a, b) -> new IdentifierSplitter(text(a), bool(b)).read());
@@ -37,7 +39,8 @@ final class NameFunctions {
         find(builtins, "to_regcollation", Oids.REGCOLLATION);
     }
 
-    private static String type(CallSite call, long oid, @Nullable Object typmod) {
+    /// Implements `format_type`.
+    public static String formatType(Env env, long oid, @Nullable Object typmod) {
         if (oid == 0) {
             return "-";
         }
@@ -47,15 +50,15 @@ final class NameFunctions {
                     ? TypeNames.format(builtIn)
                     : TypeNames.format(builtIn, int4(typmod));
         }
-        return call.env().catalog().type((int) oid) == null
+        return env.catalog().type((int) oid) == null
                 ? "???"
-                : call.env().formats().names().name(Oids.REGTYPE, oid);
+                : env.formats().names().name(Oids.REGTYPE, oid);
     }
 
     private static String types(CallSite call, PgArray oids) {
         var names = new StringJoiner(", ");
         for (var oid : oids.elements()) {
-            names.add(type(call, int8(oid), null));
+            names.add(formatType(call.env(), int8(oid), null));
         }
         return names.toString();
     }

@@ -25,6 +25,9 @@ public interface RoutineCalls {
     /// @param mismatch the message of the error if the columns do not have the given types
     void query(String sql, List<Integer> types, String mismatch, Consumer<@Nullable Object[]> sink);
 
+    /// Runs the body of a built-in procedure as that of a volatile function.
+    void runProcedure(Consumer<Statements> body);
+
     static Fn function(Procedure routine) {
         if (routine.returnsSet()) {
             return (Fn.Rows)

@@ -6,6 +6,7 @@ import dev.mainstay.sql.function.cluster.ControlFunctions;
 import dev.mainstay.sql.function.cluster.MemberFunctions;
 import dev.mainstay.sql.function.cluster.RecoveryFunctions;
 import dev.mainstay.sql.function.cluster.SlotFunctions;
+import dev.mainstay.sql.function.cluster.UndoProcedures;
 import dev.mainstay.sql.function.extension.CitextFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
 import dev.mainstay.sql.function.extension.HstoreFunctions;
@@ -50,5 +51,6 @@ public final class FunctionLibrary implements Builtins.Library {
         SessionFunctions.register(builtins);
         TextSearchFunctions.register(builtins);
         TimeFunctions.register(builtins);
+        UndoProcedures.register(builtins);
     }
 }

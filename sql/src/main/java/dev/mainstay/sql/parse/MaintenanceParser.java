@@ -153,7 +153,7 @@ final class MaintenanceParser {
         return new LockStmt(tables, mode, t.accept(NOWAIT));
     }
 
-    private static List<RangeVar> tables(Tokens t) {
+    static List<RangeVar> tables(Tokens t) {
         var tables = new ArrayList<RangeVar>();
         do {
             tables.add(FromParser.relation(t));

@@ -5,6 +5,7 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.BlockStep;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.StatementErrors;
@@ -54,6 +55,11 @@ public final class Parser {
     /// Parses one type name, such as `integer[]` or `numeric(10,2)`.
     public static TypeName parseTypeName(String text) {
         return guarded(text, t -> complete(t, TypeNameParser.read(t)));
+    }
+
+    /// Parses a list of tables as TRUNCATE has it, such as `a, ONLY s.b`.
+    public static List<RangeVar> parseTables(String text) {
+        return guarded(text, t -> complete(t, MaintenanceParser.tables(t)));
     }
 
     /// Runs a rule, and turns a stack overflow into SQLSTATE 54001. A small stack may overflow

@@ -13,6 +13,7 @@ import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.RoutineCalls;
+import dev.mainstay.sql.function.Statements;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.function.search.VectorUpdateTrigger;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -75,6 +76,9 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         /// Runs the SQL of a built-in function as that of a stable function.
         void readOnly(Runnable code);
 
+        /// Runs the SQL of a built-in procedure as that of a volatile function.
+        void writing(Runnable code);
+
         @FunctionalInterface
         interface Inner<T extends @Nullable Object> {
             T run();
@@ -120,6 +124,14 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     public void query(
             String sql, List<Integer> types, String mismatch, Consumer<@Nullable Object[]> sink) {
         environment.readOnly(() -> FunctionQuery.run(host, sql, types, mismatch, sink));
+    }
+
+    @Override
+    public void runProcedure(Consumer<Statements> body) {
+        environment.writing(() -> {
+            host.refreshSnapshot();
+            body.accept(new BuiltInStatements(host));
+        });
     }
 
     @Override

@@ -19,7 +19,7 @@
 ///
 /// **Embedded SQL:** [RoutineExpression], [RoutineQuery], [EmbeddedSql], [RoutineCursors].
 ///
-/// **The queries of built-in functions:** [FunctionQuery].
+/// **The queries of built-in functions:** [FunctionQuery], [BuiltInStatements].
 ///
 /// **Errors:** [CallStack], [ErrorContext], [ErrorConditions].
 ///

@@ -19,4 +19,5 @@ public record EngineServices(
         IndexChecks indexChecks,
         ChangeHistory changes,
         ChangeTexts changeTexts,
+        TableUndo undo,
         Sequences sequences) {}

@@ -90,7 +90,8 @@ public final class SessionAsOf {
             revision =
                     PastState.revisionAt(
                             AsOfSetting.parse(text, Formats.DEFAULT),
-                            context.node.transactions().store(), context.databaseOid);
+                            context.node.transactions().store(),
+                            context.databaseOid);
             resolved = text;
         }
         return revision;

@@ -21,7 +21,7 @@ public final class InheritanceTables {
 
     /// Returns `relpartbound`. It only names the partition, because `pg_get_expr` shows the values
     /// by the session's formats.
-    static @Nullable String bound(Relation table) {
+    public static @Nullable String bound(Relation table) {
         return table.inheritance().isPartition()
                 ? "{PARTITIONBOUNDSPEC :partition " + table.oid() + "}"
                 : null;

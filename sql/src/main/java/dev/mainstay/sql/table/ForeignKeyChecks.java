@@ -48,6 +48,7 @@ final class ForeignKeyChecks {
     final CurrentTables currentTables;
     final PartitionedKeys partitioned;
     private boolean isWriting;
+    private boolean hasSideEffects = true;
 
     /// A table's own foreign keys, and the foreign keys that refer to the table in the catalog with
     /// this epoch.
@@ -67,6 +68,12 @@ final class ForeignKeyChecks {
         children = new ReferentialActions(execution, this);
         currentTables = new CurrentTables(execution, !isForDdl);
         partitioned = new PartitionedKeys(execution, this);
+    }
+
+    /// Lets the writers change no rows but their own: no trigger fires, and every foreign key acts
+    /// as with NO ACTION. Call it before a writer is opened.
+    void omitTriggersAndActions() {
+        hasSideEffects = false;
     }
 
     TableLayout layout(Relation table) {
@@ -246,7 +253,7 @@ final class ForeignKeyChecks {
         }
         ForeignKeyAction action =
                 now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
-        if (action == ForeignKeyAction.NO_ACTION) {
+        if (action == ForeignKeyAction.NO_ACTION || !hasSideEffects) {
             var check = childCheck(parent, reference, true);
             queueCheck(reference.constraint, parent.table().oid(), check, key);
         } else if (action == ForeignKeyAction.RESTRICT) {
@@ -400,7 +407,7 @@ final class ForeignKeyChecks {
     /// Returns the table's triggers, or null if it has none.
     @Nullable TableTriggers triggers(TableLayout layout) {
         var table = layout.table();
-        return table.triggers().isEmpty()
+        return table.triggers().isEmpty() || !hasSideEffects
                 ? null
                 : new TableTriggers(
                         layout,

@@ -28,7 +28,7 @@
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For `amcheck`: [IndexCheck].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].
-/// - For materialized views: [RowDifferences].
+/// - For materialized views: [RowDifferences]. For `ha.rewind_table`: [RowRewind].
 /// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 /// - Partitions and inheritance: [ResultTable], [PartitionRouter], [ChildTables],
 ///   [PartitionedKeys].

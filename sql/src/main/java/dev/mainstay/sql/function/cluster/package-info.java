@@ -1,5 +1,5 @@
-/// Functions about the cluster: members, log positions, recovery, replication slots and committed
-/// changes.
+/// Functions about the cluster: members, log positions, recovery, replication slots, committed
+/// changes, and undoing them.
 @NullMarked
 package dev.mainstay.sql.function.cluster;
 

@@ -29,9 +29,20 @@ final class RoutineSessionState implements CallEnvironment {
 
     @Override
     public void readOnly(Runnable code) {
+        runBuiltIn(true, code);
+    }
+
+    @Override
+    public void writing(Runnable code) {
+        long change = context.catalog.lastChange(context.transaction());
+        runBuiltIn(false, code);
+        context.env.followCall(change);
+    }
+
+    private void runBuiltIn(boolean isFixed, Runnable code) {
         context.addFunctions(1);
         try {
-            context.runNested(true, code);
+            context.runNested(isFixed, code);
         } finally {
             context.addFunctions(-1);
         }

@@ -19,7 +19,6 @@ import dev.mainstay.sql.type.TypeNames;
 import dev.mainstay.sql.type.Types;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,13 +65,8 @@ final class PartitionFunctions {
         if (table == null || key == null) {
             return null;
         }
-        var parts =
-                key.parts().stream()
-                        .map(part ->
-                                IndexDefinition.part(
-                                        catalog, call.env().engine().storedSql(), table, part))
-                        .collect(Collectors.joining(", "));
-        return key.strategy() + " (" + parts + ")";
+        return new ObjectDefinitions(catalog, call.env().engine().storedSql())
+                .partitionKey(table, key);
     }
 
     /// Returns a table, or the table of an index.

@@ -1,0 +1,54 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.script.Server;
+import dev.mainstay.statemachine.tuning.Thresholds;
+
+/// A session for the tests of the undo procedures. With tiny thresholds it runs on a follower.
+final class UndoSession implements AutoCloseable {
+
+    final MemoryServer server =
+            Thresholds.of(0, 1) == 1 ? MemoryServer.routed() : new MemoryServer();
+
+    private final Server.Connection connection = server.connect();
+
+    /// Returns the answer without the tags of SELECT and SET.
+    String ask(String sql) {
+        return connection.ask(sql).replaceAll("(?m)^(SELECT \\d+|SET|RESET)\n", "").strip();
+    }
+
+    /// Returns the answer of statements that must succeed.
+    String run(String sql) {
+        var answer = ask(sql);
+        assertThat(answer).as(sql).doesNotContain("! ");
+        return answer;
+    }
+
+    /// Returns the present as a literal.
+    String now() {
+        return "'" + run("select clock_timestamp()") + "'";
+    }
+
+    /// Returns all rows of a table, each after the name of the table that holds it.
+    String rows(String table) {
+        return run("select tableoid::regclass::text, r::text from " + table + " r order by 1, 2");
+    }
+
+    void createSlot() {
+        run("select pg_create_logical_replication_slot('s', 'test_decoding')");
+    }
+
+    /// Returns the changes of rows since the last call.
+    String decode() {
+        return run(
+                "select data from pg_logical_slot_get_changes('s', null, null) where data like"
+                        + " 'table%'");
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+        server.close();
+    }
+}
