@@ -49,6 +49,19 @@ tests:
       - expr: count by (job) (ALERTS{alertstate="firing", alertname="MainstayArchiveFailing"})
         eval_time: 8m
         exp_samples: [{labels: '{job="mainstay"}', value: 1}]
+  - name: one archive is verified all the time, one was verified long ago, and one is off
+    interval: 4m
+    input_series:
+      - {series: 'mainstay_archive_enabled{job="new", instance="a"}', values: 1x100}
+      - {series: 'mainstay_archive_enabled{job="old", instance="b"}', values: 1x100}
+      - {series: 'mainstay_archive_enabled{job="off", instance="c"}', values: 0x100}
+      - {series: 'mainstay_archive_last_verified_timestamp_seconds{job="new", instance="a"}', values: 0+240x100}
+      - {series: 'mainstay_archive_last_verified_timestamp_seconds{job="old", instance="b"}', values: -300000x100}
+      - {series: 'mainstay_archive_last_verified_timestamp_seconds{job="off", instance="c"}', values: -300000x100}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertstate="firing", alertname="MainstayArchiveNotVerified"})
+        eval_time: 6h20m
+        exp_samples: [{labels: '{job="old"}', value: 1}]
   - name: SQL, a certificate and slots need attention
     interval: 1m
     input_series:

@@ -141,6 +141,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no base backup of the last three days"
           description: "A restore must replay all of the log since the last one. See ha.archive_backup_interval."
+      - alert: MainstayArchiveNotVerified
+        expr: max by (job) (time() - mainstay_archive_last_verified_timestamp_seconds and mainstay_archive_enabled == 1) > 3 * 86400
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.job }} has passed no verification in the last three days"
+          description: "It may hold damaged files. See ha.archive_verification and ha.archive_verify_interval."
       - alert: MainstaySlotBehind
         expr: max by (job, slot) (mainstay_slot_lag_bytes) > 1e9
         for: 15m

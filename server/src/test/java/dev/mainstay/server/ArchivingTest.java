@@ -199,6 +199,7 @@ class ArchivingTest implements RecoveryProgress {
                 });
         assertThat(node.sql("select archived_count > 0 and failed_count = 0 from pg_stat_archiver"))
                 .isEqualTo("t");
+        await(node, "select last_success <= now() and error is null from ha.archive_verification");
         assertThat(node.sql("show archive_mode")).isEqualTo("on");
         node.sql("alter system set archive_timeout = 0");
         node.sql("insert into t values (2)");
@@ -291,6 +292,51 @@ class ArchivingTest implements RecoveryProgress {
         }
     }
 
+    @Test
+    @Tag("long")
+    void theVerification_reportsDamage_throughAFailover_andGetsANewBaseBackup() throws Exception {
+        var slow = "ha.election_timeout = 3s";
+        var nodes = List.of(configure("n0", slow), configure("n1", slow), configure("n2", slow));
+        found(breakableArchive(), nodes.toArray(InProcessNode[]::new));
+        var node = nodes.getFirst();
+        var timeline = timeline(node);
+        await(node, "select last_success is not null from ha.archive_verification");
+        var verifier = node.sql("select member from ha.archive_verification");
+        assertThat(verifier).isNotEqualTo(node.sql("select leader from ha.health"));
+        retry(node, "insert into t values (1)");
+        awaitArchived(node);
+        var segment = timeline.list().segments().getLast();
+        var path = folder.resolve("disk/archive").resolve(timeline.path(segment.name()));
+        var bytes = Files.readAllBytes(path);
+        Files.write(path, new byte[bytes.length]);
+
+        retry(node, "alter system set ha.archive_verify_interval = 1");
+        var isReported =
+                "select status = 'degraded' and detail like '%%verification fails%%%s%%' from ha.health"
+                        .formatted(segment.name());
+        await(node, isReported);
+        var success = node.sql("select last_success from ha.archive_verification");
+        await(node, "select base_backups = 2 from ha.recovery_window");
+        var _ =
+                ArchiveRestore.checked(
+                        RecoveryPlan.of(timeline.files(), null, RecoveryTarget.NEWEST, this), this);
+        Await.until(
+                "the verifier leads",
+                () -> {
+                    retry(node, "select ha.switchover('" + verifier + "')");
+                    return node.sql("select leader from ha.health").equals(verifier);
+                });
+        await(node, isReported);
+        assertThat(node.sql("select last_success from ha.archive_verification")).isEqualTo(success);
+
+        Files.write(path, bytes);
+        await(
+                node,
+                "select status = 'ok' and last_success > '%s' from ha.health, ha.archive_verification"
+                        .formatted(success));
+        assertThat(timeline.backups()).as("old damage asks for no further base backup").hasSize(2);
+    }
+
     private static String settingsFor(S3Server server) {
         return "archive.s3 { endpoint = \"%s\", credentials_file = \"%s\" }"
                 .formatted(server.endpoint(), server.credentials());
@@ -299,6 +345,7 @@ class ArchivingTest implements RecoveryProgress {
     /// Damages every file of a base backup, in four ways by turns.
     private void damageAndBackUp(InProcessNode node, Path archive) throws Exception {
         var timeline = timeline(node);
+        await(node, "select last_success is not null from ha.archive_verification");
         int turn = 0;
         for (var file : timeline.read(timeline.backups().getLast()).files()) {
             var name = timeline.path(file.storedName());

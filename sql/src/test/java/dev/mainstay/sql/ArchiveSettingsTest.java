@@ -89,6 +89,9 @@ class ArchiveSettingsTest {
             assertThat(ask(statement)).startsWith("! 42501");
         }
         ask("reset role");
+        replica.setFormat(3);
+        assertThat(client.ask(session, "alter system set ha.archive_verify_interval = 5"))
+                .contains("cannot be used until the upgrade is finished");
         replica.setFormat(2);
         assertThat(client.ask(session, "alter system set ha.archive = 'file:///a'"))
                 .contains("archiving cannot be used until the upgrade is finished");

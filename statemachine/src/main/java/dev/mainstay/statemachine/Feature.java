@@ -112,6 +112,9 @@ public enum Feature {
     /// A subscription stores that its tables mirror the publisher's.
     MIRROR_SUBSCRIPTIONS(4, "a subscription with mirror = true"),
 
+    /// The setting `ha.archive_verify_interval`.
+    ARCHIVE_VERIFICATION(4, "ha.archive_verify_interval"),
+
     /// A transaction stores its changes in their order for logical decoding, and a large commit
     /// advances the LSN by its size.
     CHANGE_LOGS(4, "pg_logical_emit_message"),

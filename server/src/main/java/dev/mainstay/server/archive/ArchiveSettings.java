@@ -9,9 +9,15 @@ import java.util.Map;
 ///
 /// @param url empty if the cluster does not archive
 /// @param timeout zero if only a full segment is archived
+/// @param verifyInterval zero if the cluster does not verify its archive
 /// @param keptBytes the most bytes of log that a member keeps for an archive that is behind
 record ArchiveSettings(
-        String url, Duration timeout, Duration backupInterval, Duration retention, long keptBytes) {
+        String url,
+        Duration timeout,
+        Duration backupInterval,
+        Duration verifyInterval,
+        Duration retention,
+        long keptBytes) {
 
     /// @param values what ALTER SYSTEM has set
     static ArchiveSettings of(Map<String, String> values) {
@@ -20,6 +26,7 @@ record ArchiveSettings(
                 url.isEmpty() ? url : ArchiveUrl.parse(url).toString(),
                 Duration.ofSeconds(SettingRules.number("archive_timeout", values)),
                 Duration.ofSeconds(SettingRules.number("ha.archive_backup_interval", values)),
+                Duration.ofSeconds(SettingRules.number("ha.archive_verify_interval", values)),
                 Duration.ofSeconds(SettingRules.number("ha.archive_retention", values)),
                 SettingRules.number("ha.archive_keep_size", values) << 10);
     }

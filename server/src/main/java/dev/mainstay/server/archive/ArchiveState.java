@@ -35,6 +35,9 @@ final class ArchiveState {
     private static final String STATUS = ArchiveFork.STATUS;
     private static final String REPORT = "archive.member.";
 
+    /// Is not part of the status, because a leader of version 0.3 would drop it from there.
+    private static final String VERIFICATION = "archive.verification";
+
     /// Holds the LSN up to which `pg_switch_wal` wants the log archived.
     private static final String SWITCH = "archive.switch";
 
@@ -72,6 +75,7 @@ final class ArchiveState {
                         .allMatch(command ->
                                 CommandCodec.decode(command) instanceof PutSetting put
                                         && (put.name().equals(STATUS)
+                                                || put.name().equals(VERIFICATION)
                                                 || put.name().startsWith(REPORT)));
     }
 
@@ -126,6 +130,23 @@ final class ArchiveState {
         var stored = read(ArchivePrimary.SETTING);
         if (stored == null || !text(stored).equals(primary.text())) {
             write(ArchivePrimary.SETTING, primary.text(), null);
+        }
+    }
+
+    /// Returns what is known of a timeline's verification, which is blank before the first.
+    VerificationStatus verification(String timeline) {
+        var stored = read(VERIFICATION);
+        var found =
+                stored == null ? null : Json.GSON.fromJson(text(stored), VerificationStatus.class);
+        return found != null && found.timeline().equals(timeline)
+                ? found
+                : VerificationStatus.blank(timeline);
+    }
+
+    /// Stores the state of the verification, if it has changed.
+    void publish(VerificationStatus verification) throws IOException {
+        if (!verification.equals(verification(verification.timeline()))) {
+            write(VERIFICATION, Json.GSON.toJson(verification), null);
         }
     }
 

@@ -139,7 +139,11 @@ public final class Archiver implements AutoCloseable {
         var threads =
                 List.of(
                         new ArchiveThread("archive-member", member, current),
-                        new ArchiveThread("archive-leader", leader, current));
+                        new ArchiveThread("archive-leader", leader, current),
+                        new ArchiveThread(
+                                "archive-verifier",
+                                new ScheduledVerifier(gateway, state, config),
+                                current));
         threads.forEach(ArchiveThread::start);
         workers = new Workers(member, leader, threads);
     }
@@ -172,7 +176,9 @@ public final class Archiver implements AutoCloseable {
                 "held_bytes",
                 heldBytes,
                 "last_backup_timestamp_seconds",
-                status.backup().newestMicros() / 1_000_000);
+                status.backup().newestMicros() / 1_000_000,
+                "last_verified_timestamp_seconds",
+                state.verification(status.timeline()).successMicros() / 1_000_000);
     }
 
     /// Archives what is committed, if this member leads. A node does so before it stops, because

@@ -116,6 +116,7 @@ final class BackupScheduler {
                 request(last, true);
             }
         } else if (usable == null
+                || usable.at().index() <= state.verification(timeline.name()).spoiledIndex()
                 || ArchiveState.nowMicros() - usable.at().micros()
                         >= TimeUnit.MICROSECONDS.convert(settings.backupInterval())) {
             request(last, !last.problem().isEmpty());

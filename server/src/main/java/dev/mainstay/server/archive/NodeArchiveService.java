@@ -1,5 +1,6 @@
 package dev.mainstay.server.archive;
 
+import com.google.common.base.Strings;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.Lineage;
 import dev.mainstay.server.archive.store.ArchiveFiles;
@@ -82,7 +83,25 @@ final class NodeArchiveService implements ArchiveService {
         if (status.log().gapAfter() != ArchiveStatus.NO_GAP) {
             problems.add("the archive has a gap until its next base backup is complete");
         }
+        var unverified = state.verification(status.timeline()).problem();
+        if (!unverified.isEmpty()) {
+            problems.add("the archive's verification fails: " + unverified);
+        }
         return problems;
+    }
+
+    @Override
+    public @Nullable Verification verification() {
+        var status = state.status();
+        if (!status.isOpen()) {
+            return null;
+        }
+        var last = state.verification(status.timeline());
+        return new Verification(
+                last.timeline(),
+                moment(last.successMicros()),
+                Strings.emptyToNull(last.member()),
+                Strings.emptyToNull(last.problem()));
     }
 
     /// Lists the archive on a thread of its own, so that the statement can be canceled.

@@ -52,6 +52,10 @@ final class MetricNames {
                     plain(
                             "archive.last_backup_timestamp_seconds",
                             "Time of the archive's newest base backup; 0 if it has none."),
+                    plain(
+                            "archive.last_verified_timestamp_seconds",
+                            "Time of the archive's last successful verification; 0 if there was"
+                                    + " none."),
                     gauge("gateway.has_leader", "has_leader", "1 if this member knows a leader."),
                     scaled(
                             "gateway.staleness_millis",

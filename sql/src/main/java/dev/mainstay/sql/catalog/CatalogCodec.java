@@ -183,6 +183,7 @@ public final class CatalogCodec {
                 values.keySet().stream()
                         .anyMatch(name ->
                                 name.startsWith("ha.archive") || name.equals("archive_timeout")));
+        to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
         return to.texts(values);
     }
 

@@ -31,17 +31,7 @@ final class ClusterRelations {
         all.add(jobs());
         all.addAll(intake());
         all.addAll(load());
-        all.add(
-                relation(
-                        20,
-                        "recovery_window",
-                        timestamp("oldest"),
-                        timestamp("newest"),
-                        new ColumnSpec("oldest_lsn", Oids.PG_LSN),
-                        new ColumnSpec("newest_lsn", Oids.PG_LSN),
-                        new ColumnSpec("base_backups", Oids.INT4),
-                        timestamp("last_base_backup"),
-                        text("timeline")));
+        all.addAll(archive());
         var statements = statements();
         all.add(statements);
         all.add(ofMembers(13, "stat_statements", statements.name(), List.of(statements)));
@@ -93,6 +83,27 @@ final class ClusterRelations {
                         new ColumnSpec("failures_survived", Oids.INT4),
                         text("leader"),
                         text("detail")));
+    }
+
+    private static List<Relation> archive() {
+        return List.of(
+                relation(
+                        20,
+                        "recovery_window",
+                        timestamp("oldest"),
+                        timestamp("newest"),
+                        new ColumnSpec("oldest_lsn", Oids.PG_LSN),
+                        new ColumnSpec("newest_lsn", Oids.PG_LSN),
+                        new ColumnSpec("base_backups", Oids.INT4),
+                        timestamp("last_base_backup"),
+                        text("timeline")),
+                relation(
+                        21,
+                        "archive_verification",
+                        text("timeline"),
+                        timestamp("last_success"),
+                        text("member"),
+                        text("error")));
     }
 
     private static List<Relation> load() {

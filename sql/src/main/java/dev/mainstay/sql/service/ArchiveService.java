@@ -20,6 +20,9 @@ public interface ArchiveService {
     /// @throws IOException if this node cannot read the archive
     List<Window> windows() throws IOException;
 
+    /// Returns the state of the scheduled verification; null if the cluster has no timeline.
+    @Nullable Verification verification();
+
     /// Has the log archived soon, up to at least the returned LSN.
     long switchSegment();
 
@@ -34,6 +37,13 @@ public interface ArchiveService {
             long failed,
             @Nullable String lastFailed,
             @Nullable Long failedMicros) {}
+
+    /// The columns of `ha.archive_verification`.
+    record Verification(
+            String timeline,
+            @Nullable Long successMicros,
+            @Nullable String member,
+            @Nullable String error) {}
 
     /// A range in which every position can be restored.
     record Window(

@@ -13,6 +13,20 @@ final class ArchiveTables {
 
     static void addTo(Map<String, SystemScan.Table> tables) {
         tables.put("ha.recovery_window", ArchiveTables::windows);
+        tables.put("ha.archive_verification", ArchiveTables::verification);
+    }
+
+    private static void verification(SystemScan request) {
+        var archive = request.env().engine().cluster().archive();
+        var found = archive == null ? null : archive.verification();
+        if (found != null) {
+            request.add(
+                    new SystemRowBuilder(4)
+                            .text(found.timeline())
+                            .value(found.successMicros())
+                            .text(found.member())
+                            .text(found.error()));
+        }
     }
 
     private static void windows(SystemScan request) {

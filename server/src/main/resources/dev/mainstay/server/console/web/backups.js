@@ -22,6 +22,7 @@ function archive(rows, [health]) {
     'Archived segments': (row) => number(row.archived_count),
     'Last success': (row) => time(row.last_archived_time),
     Failures: (row) => [number(row.failed_count), note(time(row.last_failed_time))],
+    'Last verified': (row) => time(row.last_verified),
   });
 }
 
