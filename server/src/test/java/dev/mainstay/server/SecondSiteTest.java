@@ -8,6 +8,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
@@ -20,6 +21,8 @@ import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.support.Await;
 import io.grpc.StatusRuntimeException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -30,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -454,10 +458,31 @@ class SecondSiteTest implements RecoveryProgress {
                 .hasMessageContainingAll("has not read the archive to its end", "is damaged");
 
         Files.write(last, whole);
+        assertSilentPrimaryIsNoticed(a, c, url, timeline);
         assertThat(c.sites("Promote", Map.of())).containsEntry("unread", "");
         awaitRole(List.of(c), "primary");
         insert(c, "3");
         c.awaitSql(VALUES, "1,2,3");
+    }
+
+    /// Plays a stopped primary whose port does not answer, and which still renews its idle mark.
+    private static void assertSilentPrimaryIsNoticed(
+            InProcessNode primary, InProcessNode standby, String url, String name)
+            throws Exception {
+        int port = primary.config().listen().grpcPort();
+        try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+                var files = ArchiveFiles.open(url, ArchiveAccess.DEFAULT)) {
+            var timeline = new ArchiveFolder(files, name);
+            long index = timeline.list().lastIndex();
+            var promotion = new FutureTask<>(() -> standby.sites("Promote", Map.of()));
+            Thread.startVirtualThread(promotion);
+            while (!promotion.isDone()) {
+                timeline.touch(new IdleMark(index, System.currentTimeMillis() * 1_000).name());
+                Thread.sleep(200);
+            }
+            assertThatThrownBy(promotion::get)
+                    .hasMessageContaining("has just written to the archive");
+        }
     }
 
     @Test

@@ -41,13 +41,13 @@ record SuccessorWatch(Discovery discovery, Path directory) {
     /// Checks until a check fails, because the node may reach its peers only later.
     void run() throws CommandFailure, InterruptedException {
         while (true) {
-            Thread.sleep(PERIOD);
             try {
                 check();
             } catch (IOException e) {
                 // The node's own checks deal with its disk, and with a lack of file handles.
                 LoggerFactory.getLogger(SuccessorWatch.class).debug("the peers are asked later", e);
             }
+            Thread.sleep(PERIOD);
         }
     }
 }
