@@ -7,6 +7,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.sql.service.ArchiveService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +106,8 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void holdLog(ArchiveStatus status) throws IOException {
-        if (!status.isOpen()) {
+        var known = settings;
+        if (!status.isOpen() && (known == null || known.url().isEmpty())) {
             heldBytes = 0;
             holds.release(HOLD);
             return;
@@ -115,10 +117,10 @@ public final class Archiver implements AutoCloseable {
         boolean mayFillGap =
                 gapAfter != ArchiveStatus.NO_GAP
                         && (running == null || !running.member.hasTriedGap(gapAfter));
-        var after = new LogIndex(mayFillGap ? gapAfter : status.log().index());
+        long archived = status.isOpen() ? status.log().index() : expectedStart(status);
+        var after = new LogIndex(mayFillGap ? gapAfter : archived);
         long bytes = log.closedBytesAfter(after);
         heldBytes = bytes;
-        var known = settings;
         long spare =
                 Files.getFileStore(config.directory()).getUsableSpace()
                         - config.raft().diskReserveBytes();
@@ -126,6 +128,17 @@ public final class Archiver implements AutoCloseable {
             holds.release(HOLD);
         } else {
             holds.hold(HOLD, after);
+        }
+    }
+
+    /// Returns the index after which the log of a timeline that is not open yet will begin. The
+    /// hold must be there before the timeline, and a promoted cluster continues its parent's log.
+    private long expectedStart(ArchiveStatus status) {
+        try (var view = gateway.store().openReadView()) {
+            var fork = ArchiveFork.of(view);
+            return status.timeline().isEmpty() && fork != null && fork.promotedMicros() != 0
+                    ? fork.index()
+                    : view.position().index();
         }
     }
 
