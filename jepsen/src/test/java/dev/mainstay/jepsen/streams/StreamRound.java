@@ -73,7 +73,9 @@ final class StreamRound {
     }
 
     private void transaction() throws IOException {
-        both("begin; savepoint outer_one");
+        // PostgreSQL does not undo a SET CONSTRAINTS whose own savepoint was released.
+        var mode = random.nextBoolean() ? "deferred" : "immediate";
+        both("begin; set constraints all %s; savepoint outer_one".formatted(mode));
         for (int left = 1 + random.nextInt(14); left > 0; left--) {
             var statement = statements.next();
             both("savepoint step");
