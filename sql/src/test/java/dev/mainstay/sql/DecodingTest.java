@@ -182,6 +182,24 @@ class DecodingTest {
     }
 
     @Test
+    void aPublicationAndASlot_thatAreCreatedDuringATransaction_getItsChanges() {
+        run(
+                "begin; insert into t values (2, repeat('new', 9000)); update t set id = 9; delete"
+                    + " from t");
+        try (var other = server.open(client)) {
+            client.ask(other, "create publication p for table t where (id > 5)");
+            client.ask(other, "select pg_create_logical_replication_slot('o', 'pgoutput')");
+        }
+        run("commit");
+        assertThat(
+                        run(
+                                "select chr(get_byte(data, 0)), length(data) / 9000 from"
+                                        + " pg_logical_slot_get_binary_changes('o', null, null,"
+                                        + " 'proto_version', '1', 'publication_names', 'p')"))
+                .containsExactly("B|0", "R|0", "I|3", "D|0", "C|0");
+    }
+
+    @Test
     void aMessageOutsideATransaction_hasTheLsnThatItsFunctionReturns() {
         var lsn = run("select pg_logical_emit_message(false, 'beat', 'x')").getFirst();
         assertThat(run("select lsn, xid from " + CHANGES)).containsExactly(lsn + "|0");
@@ -215,7 +233,7 @@ class DecodingTest {
         assertThat(problems())
                 .containsExactly(
                         "replication slot \"o\" cannot be decoded: publication \"p\" does not"
-                            + " exist");
+                                + " exist");
         run("select pg_replication_slot_advance('o', ha.snapshot_lsn())");
         assertThat(problems()).isEmpty();
     }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.StoredValue;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -8,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -114,6 +116,19 @@ public final class CatalogHistory {
                 catalog,
                 ((CatalogSnapshot) catalog)
                         .with(objects.keySet(), objects::get, SessionCatalog.newEpoch()));
+    }
+
+    /// Returns a catalog with the publications that another one has, and with its own search path.
+    public static CatalogView withPublicationsOf(CatalogView other, CatalogView catalog) {
+        var keys = new HashSet<Key>();
+        for (var one : List.of(other, catalog)) {
+            one.objects(CatalogPrefix.PUBLICATION).forEach(object -> keys.add(object.key()));
+            one.objects(CatalogPrefix.PUBLICATION_MEMBER).forEach(object -> keys.add(object.key()));
+        }
+        return withSearchPathOf(
+                catalog,
+                ((CatalogSnapshot) catalog)
+                        .with(keys, ((CatalogSnapshot) other)::object, SessionCatalog.newEpoch()));
     }
 
     private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes one committed transaction from its `ChangeLog`. Each change is sent under the catalog
-/// from just before the commit, with the definitions that the transaction had written by then. Not
-/// thread-safe.
+/// Decodes one committed transaction from its `ChangeLog`. Each change is sent under the catalog of
+/// its moment, which includes the transaction's own definitions. Only other transactions' changes
+/// of publications apply as of the commit. Not thread-safe.
 final class ChangeLogDecoder implements TransactionDecoder {
     private final LogicalDecoder decoder;
     private final OutputPlugin plugin;
@@ -30,7 +30,9 @@ final class ChangeLogDecoder implements TransactionDecoder {
     /// The definitions that the transaction has left, by their stored keys; null for a dropped one.
     private final Map<Key, byte @Nullable []> committed = new HashMap<>();
 
-    /// The definitions of the log that `catalog` lacks so far.
+    /// The definitions of the log so far, and those among them that `catalog` lacks.
+    private final Map<Key, byte @Nullable []> own = new HashMap<>();
+
     private final Map<Key, byte @Nullable []> pending = new HashMap<>();
 
     private boolean hasDdl;
@@ -39,8 +41,16 @@ final class ChangeLogDecoder implements TransactionDecoder {
     /// Null if the transaction has changed no rows of the slot's database.
     private @Nullable ChangeLogReader log;
 
-    /// Null until a change needs it.
+    private long epoch;
+
+    /// The catalog of `epoch`; null until a change needs it.
     private @Nullable DecodedCatalog catalog;
+
+    /// Whether another transaction has changed the catalog between `epoch` and the commit.
+    private boolean isOvertaken;
+
+    /// The catalog at the commit, with the definitions of the log so far; null until it is needed.
+    private @Nullable DecodedCatalog atCommit;
 
     /// The chunks that were logged for the next row; null if there are none.
     private @Nullable SpillMap chunks;
@@ -113,7 +123,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
             plugin.commit();
         }
         if (hasDdl) {
-            decoder.advanceCatalog(committed);
+            decoder.advanceCatalog(commit, committed);
         }
         return true;
     }
@@ -128,14 +138,24 @@ final class ChangeLogDecoder implements TransactionDecoder {
 
     private void send(ReadView view, ChangeRecord record) {
         switch (record) {
-            case ChangeRecord.Definition(var key, var value) -> pending.put(key, value);
+            case ChangeRecord.Definition(var key, var value) -> {
+                own.put(key, value);
+                pending.put(key, value);
+                atCommit = null;
+            }
+            case ChangeRecord.Epoch next -> {
+                if (next.revision() != epoch) {
+                    epoch = next.revision();
+                    catalog = null;
+                }
+            }
             case ChangeRecord.Chunk(var key, var value) -> {
                 chunks = chunks == null ? new SpillMap(heapLimit, TempFile::ofSession) : chunks;
                 chunks.put(key, 0, value);
             }
             case ChangeRecord.Row row -> {
                 begin();
-                var table = catalog(view).table(row.table());
+                var table = table(view, row.table());
                 if (plugin.wants(table)) {
                     plugin.change(change(view, table, row));
                 }
@@ -144,7 +164,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
             case ChangeRecord.Truncate truncate -> {
                 begin();
                 plugin.truncate(
-                        truncate.tables().stream().map(catalog(view)::table).toList(),
+                        truncate.tables().stream().map(oid -> table(view, oid)).toList(),
                         truncate.isCascade(),
                         truncate.restartsIdentity());
             }
@@ -159,8 +179,27 @@ final class ChangeLogDecoder implements TransactionDecoder {
         }
     }
 
+    /// A table that is published only at the commit, as after SET SCHEMA of its parent, counts as
+    /// published: the first copy of a subscriber may have been taken without this transaction.
+    private DecodedTable table(ReadView view, int oid) {
+        var table = catalog(view).table(oid);
+        if (!isOvertaken || plugin.wants(table)) {
+            return table;
+        }
+        atCommit = atCommit == null ? decoder.catalogBefore(view, commit).with(own) : atCommit;
+        return atCommit.table(oid);
+    }
+
     private DecodedCatalog catalog(ReadView view) {
-        var known = catalog == null ? decoder.catalogBefore(view, commit) : catalog;
+        var known = catalog;
+        if (known == null) {
+            known = decoder.catalogAt(view, commit, epoch);
+            isOvertaken = !known.equals(decoder.catalogBefore(view, commit));
+            pending.putAll(own);
+            if (isOvertaken) {
+                plugin.forgetTables();
+            }
+        }
         if (!pending.isEmpty()) {
             known = known.with(pending);
             pending.clear();

@@ -23,8 +23,10 @@ import dev.mainstay.support.LsnText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ public final class LogicalDecoder implements AutoCloseable {
     /// messages on, and notices a client that has gone.
     private static final Duration BATCH_TIME = Duration.ofMillis(50);
 
+    /// These catalogs share most of their parts.
+    private static final int CATALOGS_MAX = 32;
+
     private final Source source;
     private final StoredSlot slot;
     private final OutputPlugin plugin;
@@ -57,8 +62,9 @@ public final class LogicalDecoder implements AutoCloseable {
     /// See [ChangeLogSwitch#completeSince].
     private long loggedSince;
 
-    /// The catalog after the last transaction that was read; null until it is first needed.
-    private @Nullable DecodedCatalog catalog;
+    /// The last catalogs, by the revisions at which they began. The newest is that after the last
+    /// transaction that was read. Empty until one is needed.
+    private final NavigableMap<Long, DecodedCatalog> recent = new TreeMap<>();
 
     private @Nullable TransactionDecoder open;
 
@@ -212,25 +218,48 @@ public final class LogicalDecoder implements AutoCloseable {
 
     /// Returns the catalog before the transaction that is being read.
     DecodedCatalog catalogBefore(ReadView view, ChangeSet transaction) {
-        if (catalog == null) {
-            catalog = load(view, transaction.revision() - 1);
+        if (recent.isEmpty()) {
+            var epoch = view.get(CatalogKeys.EPOCH, transaction.revision() - 1);
+            remember(
+                    epoch == null ? 0 : epoch.modRevision(),
+                    load(view, transaction.revision() - 1));
         }
-        return catalog;
+        return recent.lastEntry().getValue();
+    }
+
+    /// Returns the catalog of an epoch during the transaction that is being read, with the
+    /// publications of [#catalogBefore]. It is that very catalog if nothing has changed since.
+    DecodedCatalog catalogAt(ReadView view, ChangeSet transaction, long epoch) {
+        var newest = catalogBefore(view, transaction);
+        if (epoch >= recent.lastKey()) {
+            return newest;
+        }
+        var known = recent.floorEntry(epoch);
+        var then =
+                known == null ? load(view, Math.max(epoch, view.historyFloor())) : known.getValue();
+        return new DecodedCatalog(
+                CatalogHistory.withPublicationsOf(newest.view, then.view), formats);
     }
 
     /// Moves on to the catalog that a transaction has left.
     DecodedCatalog catalogAfter(ReadView view, ChangeSet transaction) {
-        plugin.forgetTables();
-        catalog = load(view, transaction.revision());
-        return catalog;
+        return remember(transaction.revision(), load(view, transaction.revision()));
     }
 
     /// Like [#catalogAfter], from the definitions that the transaction has written.
-    void advanceCatalog(Map<Key, byte @Nullable []> writes) {
-        if (catalog != null && !writes.isEmpty()) {
-            plugin.forgetTables();
-            catalog = catalog.with(writes);
+    void advanceCatalog(ChangeSet transaction, Map<Key, byte @Nullable []> writes) {
+        if (!recent.isEmpty() && !writes.isEmpty()) {
+            remember(transaction.revision(), recent.lastEntry().getValue().with(writes));
         }
+    }
+
+    private DecodedCatalog remember(long since, DecodedCatalog catalog) {
+        plugin.forgetTables();
+        recent.put(since, catalog);
+        if (recent.size() > CATALOGS_MAX) {
+            recent.pollFirstEntry();
+        }
+        return catalog;
     }
 
     private DecodedCatalog load(ReadView view, long revision) {

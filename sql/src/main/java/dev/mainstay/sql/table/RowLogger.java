@@ -1,8 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Publication;
-import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Execution;
@@ -13,7 +11,6 @@ import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.txn.ChangeLog;
 import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +27,6 @@ public final class RowLogger {
 
     private final TableLayout layout;
     private final Transaction transaction;
-    private final CatalogView catalog;
     private final ChangeLog log;
     private boolean isDecoded;
 
@@ -40,7 +36,6 @@ public final class RowLogger {
     RowLogger(TableLayout layout, Execution execution) {
         this.layout = layout;
         transaction = execution.transaction();
-        catalog = execution.catalog();
         log = transaction.changeLog();
         var table = layout.table();
         isDecoded = Publication.isPublishable(table) && table.storage() != EtcdRows.STORAGE;
@@ -101,9 +96,7 @@ public final class RowLogger {
     /// decoder finds an older value in the history, which may never have one of this transaction.
     private boolean mayBeSentAsInserted(LargeValue value) {
         var key = value.reference().key(0);
-        return (transaction.privateRanges().contains(key) || transaction.tables().hasWritten(key))
-                && catalog.objects(CatalogPrefix.PUBLICATION_MEMBER).stream()
-                        .anyMatch(member -> ((PublicationMember) member).rowFilter() != null);
+        return transaction.privateRanges().contains(key) || transaction.tables().hasWritten(key);
     }
 
     void deleted(@Nullable Object[] row) {

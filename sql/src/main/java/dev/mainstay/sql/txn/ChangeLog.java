@@ -4,6 +4,7 @@ import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -47,6 +48,9 @@ public final class ChangeLog {
     /// The end of the last record that is no definition. No reader needs the records after it.
     private long changesEnd;
 
+    /// The revision in the last [ChangeRecord.Epoch]; negative if the next change needs one.
+    private long epoch = -1;
+
     ChangeLog(Transaction transaction) {
         this.transaction = transaction;
     }
@@ -82,6 +86,11 @@ public final class ChangeLog {
     /// Logs a change. Call it only if [#isOn].
     public void add(ChangeRecord change) {
         assert mode == Mode.ON;
+        long newest = ReadSet.revision(transaction.store().record(Keyspace.CATALOG_EPOCH.bytes()));
+        if (newest != epoch) {
+            epoch = newest;
+            append(new ChangeRecord.Epoch(newest));
+        }
         append(change);
         changesEnd = length;
     }
@@ -144,6 +153,7 @@ public final class ChangeLog {
 
     void rollbackTo(State mark) {
         mode = mark.mode;
+        epoch = -1;
         changesEnd = mark.changesEnd;
         truncate(mark.length);
     }

@@ -17,6 +17,10 @@ public sealed interface ChangeRecord {
     /// @param value null if the key is deleted
     record Definition(Key key, byte @Nullable [] value) implements ChangeRecord {}
 
+    /// The revision of the last change of the catalog that other transactions have committed before
+    /// the later records.
+    record Epoch(long revision) implements ChangeRecord {}
+
     /// A chunk of a large value that the next [Row] refers to.
     record Chunk(byte[] key, byte[] value) implements ChangeRecord {}
 
@@ -41,6 +45,7 @@ public sealed interface ChangeRecord {
             case Definition(var key, var value) when value != null ->
                     sink.int8('P').blob(key.bytes()).blob(value);
             case Definition dropped -> sink.int8('X').blob(dropped.key.bytes());
+            case Epoch epoch -> sink.int8('E').varint(epoch.revision);
             case Chunk chunk -> sink.int8('C').blob(chunk.key).blob(chunk.value);
             case Row row -> {
                 sink.int8('R').int32(row.table).int8(row.isInsert ? 1 : 0);
@@ -62,6 +67,7 @@ public sealed interface ChangeRecord {
         return switch (in.int8()) {
             case 'P' -> new Definition(Key.wrap(in.blob()), in.blob());
             case 'X' -> new Definition(Key.wrap(in.blob()), null);
+            case 'E' -> new Epoch(in.varint());
             case 'C' -> new Chunk(in.blob(), in.blob());
             case 'R' -> new Row(in.int32(), in.flag(), in.blob(), in.blob(), numbers(in));
             case 'T' -> new Truncate(numbers(in), in.flag(), in.flag());
