@@ -26,6 +26,7 @@ import dev.mainstay.server.peer.ServedCheckpoints;
 import dev.mainstay.server.release.Build;
 import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.site.CopyWatch;
 import dev.mainstay.server.site.ForkImages;
 import dev.mainstay.server.site.SiteNode;
 import dev.mainstay.server.site.SiteService;
@@ -64,6 +65,7 @@ final class NodeReplication {
     final ReplicatedLog log;
     final LocalSource source;
     private final SiteService sites;
+    private final SiteNode site;
     private final SiteWatch siteWatch;
     private final ExposureCheck exposure;
     private final @Nullable RaftTls raftTls;
@@ -118,7 +120,7 @@ final class NodeReplication {
                         : openPulledLog(settings, following);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
         source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
-        var site = new SiteNode(config, gateway, log, source, links::channel, restart);
+        site = new SiteNode(config, gateway, log, source, links::channel, restart);
         sites = new SiteService(site);
         siteWatch = new SiteWatch(site);
         siteWatch.checkAtStart();
@@ -195,6 +197,9 @@ final class NodeReplication {
         jobs.everywhere("watch other site", this::watchOtherSite)
                 .every(Duration.ofMillis(100))
                 .mayRunLong();
+        var copies = new CopyWatch();
+        jobs.onLeader("check standbys and replicas", () -> copies.check(site))
+                .every(Duration.ofSeconds(5));
         jobs.everywhere("check majority", new MissingMajority(gateway)::check)
                 .every(Duration.ofSeconds(5));
         jobs.everywhere("mark exposure", () -> exposure.markCluster(gateway))
