@@ -185,7 +185,7 @@ class DecodingTest {
     void aPublicationAndASlot_thatAreCreatedDuringATransaction_getItsChanges() {
         run(
                 "begin; insert into t values (2, repeat('new', 9000)); update t set id = 9; delete"
-                    + " from t");
+                        + " from t");
         try (var other = server.open(client)) {
             client.ask(other, "create publication p for table t where (id > 5)");
             client.ask(other, "select pg_create_logical_replication_slot('o', 'pgoutput')");
