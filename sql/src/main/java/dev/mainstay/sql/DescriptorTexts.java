@@ -6,6 +6,7 @@ import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -48,8 +49,21 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
 
     private final Env env;
 
+    /// The catalog whose names are written, or null for the session's.
+    private final @Nullable CatalogView names;
+
     DescriptorTexts(Env env) {
+        this(env, null);
+    }
+
+    private DescriptorTexts(Env env, @Nullable CatalogView names) {
         this.env = env;
+        this.names = names;
+    }
+
+    @Override
+    public StoredSqlDisplay withNamesOf(CatalogView other) {
+        return new DescriptorTexts(env, other);
     }
 
     private AnalyzerContext context() {
@@ -65,8 +79,9 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     }
 
     private Deparser deparser(boolean isPretty) {
-        return Deparser.forUsers(
-                env.catalog(), env.formats(), isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN);
+        var catalog = env.catalog();
+        var style = isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN;
+        return Deparser.forUsers(catalog, names == null ? catalog : names, env.formats(), style);
     }
 
     @Override
@@ -229,8 +244,8 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
     @Override
     public String view(Relation view, boolean isPretty) {
         var query = Analyzer.forDefinitions(context()).readView(view);
-        var names = view.columns().stream().map(Column::name).toList();
-        return deparser(isPretty).query(query, List.copyOf(names));
+        var columns = view.columns().stream().map(Column::name).toList();
+        return deparser(isPretty).query(query, List.copyOf(columns));
     }
 
     @Override

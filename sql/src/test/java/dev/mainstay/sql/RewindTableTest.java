@@ -71,6 +71,19 @@ class RewindTableTest {
     }
 
     @Test
+    void aGeneratedColumn_thatGetsOtherValues_isNamedInAWarning() {
+        db.run(
+                """
+                create function f(int) returns int immutable return $1 * 2;
+                create table t (a int, b int generated always as (f(a)) stored); insert into t values (1)\
+                """);
+        var undo = "delete from t; call ha.rewind_table('t', " + db.now() + ")";
+        assertThat(db.notices(undo)).doesNotContain("generated");
+        db.run("create or replace function f(int) returns int immutable return $1 * 3");
+        assertThat(db.notices(undo)).contains("generated column \"b\"");
+    }
+
+    @Test
     void noTriggerFires() {
         db.run(
                 """
@@ -220,6 +233,75 @@ class RewindTableTest {
                 .last()
                 .asString()
                 .contains("INSERT");
+    }
+
+    @Test
+    void subscribers_whoKeptTheRowsOfADroppedTable_doNotGetThemTwice() {
+        db.run(
+                """
+                create table t (k int primary key); insert into t values (1), (2);
+                create publication everything for all tables\
+                """);
+        db.createSlot();
+        var point = db.now();
+        var call = "call ha.rewind_table('t', " + point + ")";
+        db.run("delete from t where k = 2");
+        db.run("drop table t");
+        db.run("begin; call ha.undrop_table('t'); " + call + "; rollback");
+        db.run("call ha.undrop_table('t')");
+        db.run("insert into t values (3)");
+        db.decode();
+        db.run(call);
+        assertThat(db.decode().lines())
+                .containsExactly(
+                        "table public.t: DELETE: k[integer]:3",
+                        "table public.t: INSERT: k[integer]:2");
+
+        var recreate = "drop table t; create table t (k int primary key)";
+        var later = "call ha.rewind_table('t', " + db.now() + ")";
+        assertThat(db.ask(recreate + "; " + later)).contains("! 55000 subscribers");
+        db.run(recreate);
+        assertThat(db.ask(call)).startsWith("! 55000 subscribers");
+        assertThat(db.run("truncate t; " + call + "; table t")).endsWith("CALL\n1\n2");
+    }
+
+    @Test
+    void subscribers_loseTheRowsOfADroppedPartition_onlyWithTheTableThatIsPublished() {
+        db.run(
+                """
+                create table t (k int primary key) partition by list (k);
+                create table p partition of t for values in (1); insert into t values (1);
+                create table empty partition of t default;
+                create publication root for table t with (publish_via_partition_root)\
+                """);
+        db.createSlot();
+        var point = db.now();
+        db.run("drop table empty");
+        assertThat(rewind("t", point)).isEqualTo("CALL");
+        db.run("drop table p; create table p partition of t for values in (1)");
+        db.run("truncate p");
+        assertThat(rewind("t", point)).startsWith("! 55000 subscribers");
+        assertThat(rewind("p", point)).startsWith("! 55000 subscribers");
+        db.run("truncate t");
+        assertThat(rewind("t", point)).isEqualTo("CALL");
+        assertThat(db.run("table t")).isEqualTo("1");
+    }
+
+    @Test
+    void aCompositeType_mustHaveItsOldAttributes() {
+        db.run(
+                """
+                create type pair as (x int, y int); create table t (k int, p pair[]);
+                insert into t values (1, array[(1, 2)::pair])\
+                """);
+        var point = db.now();
+        db.run("delete from t; alter type pair add attribute z int");
+        assertThat(rewind("t", point)).startsWith("! 42804").contains("other attributes");
+        db.run("drop table t; alter type pair drop attribute y; create table t (k int, p pair[])");
+        assertThat(rewind("t", point)).startsWith("! 42804").contains("other attributes");
+        db.run("alter type pair rename attribute z to y; alter type pair rename attribute x to w");
+        assertThat(rewind("t", point)).isEqualTo("CALL");
+        assertThat(db.run("select (p[1]).* from t")).isEqualTo("1|2");
     }
 
     @Test

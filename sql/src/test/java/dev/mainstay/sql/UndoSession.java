@@ -25,6 +25,21 @@ final class UndoSession implements AutoCloseable {
         return answer;
     }
 
+    /// Runs statements in a new session, and returns the messages of their notices and warnings.
+    String notices(String sql) {
+        var client = new TextClient();
+        var session = server.open(client);
+        try {
+            if (Thresholds.of(0, 1) == 1) {
+                session.settings().setDefault("ha.route", "leader");
+            }
+            assertThat(client.ask(session, sql)).as(sql).doesNotContain("! ");
+        } finally {
+            session.close();
+        }
+        return String.join("\n", client.notices);
+    }
+
     /// Returns the present as a literal.
     String now() {
         return "'" + run("select clock_timestamp()") + "'";

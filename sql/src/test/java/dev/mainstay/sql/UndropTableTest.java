@@ -62,6 +62,10 @@ class UndropTableTest {
         return Stream.concat(rows, definitions).flatMap(String::lines).sorted().toList();
     }
 
+    private static List<String> withoutOids(List<String> lines) {
+        return lines.stream().map(line -> line.replaceAll("\\d{5,}", "N")).toList();
+    }
+
     private String undrop(String arguments) {
         return db.ask("call ha.undrop_table(" + arguments + ")");
     }
@@ -196,6 +200,161 @@ class UndropTableTest {
                                 "select pg_get_constraintdef(oid) from pg_constraint where contype"
                                         + " = 'f' order by 1"))
                 .isEqualTo("FOREIGN KEY (k) REFERENCES up(id)\nFOREIGN KEY (ref) REFERENCES t(k)");
+    }
+
+    @Test
+    void expressions_keepTheirObjects_whoseNamesOthersHaveTaken() {
+        var objects =
+                NOTHING_TRIGGER
+                        + """
+                        create sequence sq; create table allowed (k int); create collation co from "C";
+                        create function f(int) returns int immutable language sql as 'select $1 * %d';
+                        """;
+        db.run(
+                objects.formatted(2)
+                        + """
+                        create type e as enum ('a', 'b'); create schema s;
+                        create table s.g (id int default nextval('sq'), own serial, a int check (f(a) > 0),
+                          b int generated always as (f(a)) stored, m e default 'a', ms e[] default '{a}',
+                          t text) partition by list (m);
+                        create table ga partition of s.g for values in ('a'); insert into s.g (a) values (1);
+                        create index on s.g (f(a), t collate co) where m = 'a';
+                        create policy p on s.g using (a in (select k from allowed));
+                        create trigger x after insert on s.g for each row when (f(new.a) > 0)
+                          execute function nothing()\
+                        """);
+        var renames =
+                """
+                alter function f rename to f_old; alter sequence sq rename to sq_old;
+                alter table allowed rename k to id; alter table allowed rename to allowed_old;
+                alter function nothing rename to nothing_old; alter collation co rename to co_old;
+                alter type e rename value 'a' to 'c'; alter type e rename value 'b' to 'a';
+                alter type e rename to e_old; create type e as enum ('a');
+                """
+                        + objects.formatted(3);
+        db.run("begin; " + renames);
+        var expected = describe();
+        db.run("rollback; drop table s.g");
+        db.run(renames);
+
+        assertThat(undrop("'s.g'")).isEqualTo("CALL");
+        assertThat(withoutOids(describe())).containsExactlyElementsOf(withoutOids(expected));
+        assertThat(db.run("insert into s.g (a) values (2) returning id, b, m, ms"))
+                .startsWith("2|4|c|{c}");
+    }
+
+    @Test
+    void aNewerOverload_orAReplacedFunction_changesNothingSilently() {
+        db.run(
+                """
+                create function f(anyelement) returns int immutable language sql as 'select 1';
+                create function g(int) returns int immutable language sql as 'select $1';
+                create table t (a int check (f(a) > 0), b int generated always as (g(a)) stored);
+                insert into t values (1), (2)\
+                """);
+        db.run("drop table t; create function f(int) returns int immutable return 2");
+        assertThat(undrop("'t'")).startsWith("! 55000 constraint t_a_check");
+
+        db.run("drop function f(int)");
+        db.run("create or replace function g(int) returns int immutable return 3 - $1");
+        assertThat(undrop("'t'")).startsWith("! 55000 generated column \"b\"");
+        assertThat(undrop("'t', skip_errors => true")).isEqualTo("CALL");
+        assertThat(db.run("table t")).isEqualTo("1|2\n2|1");
+    }
+
+    @Test
+    void aPolicy_whoseColumnInAnotherTableIsGone_failsTheCall() {
+        db.run(
+                """
+                create table allowed (k int, other int); create table t (a int);
+                create policy p on t using (a in (select k from allowed))\
+                """);
+        db.run("drop table t; alter table allowed drop k");
+        assertThat(undrop("'t'")).startsWith("! 55000 table \"t\" uses column \"k\"");
+    }
+
+    @Test
+    void anInheritanceChild_keepsTheOrderOfItsColumns() {
+        db.run(
+                """
+                create table p (a int, g int generated always as (a + 1) stored);
+                create table c (z int, y int generated always as (z + 1) stored) inherits (p);
+                alter table p add late int not null default 7; create table d (own int) inherits (c);
+                insert into c (a, z, late) values (1, 3, 5)\
+                """);
+        assertComesBack("c");
+        assertComesBack("p");
+
+        db.run("drop table d, c; alter table p rename late to later");
+        assertThat(undrop("'c'")).startsWith("! 55000 column \"late\"");
+        db.run("alter table p drop later, add added int default 6");
+        assertThat(undrop("'c'")).isEqualTo("CALL");
+        assertThat(db.run("table c")).isEqualTo("1|2|3|4|5|6");
+    }
+
+    @Test
+    void anIndexThatSomePartitionsLack_comesBackUnfinished() {
+        db.run(
+                """
+                create table t (k int) partition by list (k); create table a partition of t for values in (1);
+                create table b partition of t default; create index whole on only t (k);
+                create index part on a (k); alter index whole attach partition part\
+                """);
+        assertComesBack("t");
+
+        db.run("insert into t values (1), (1)");
+        assertThat(db.ask("create unique index concurrently failed on a (k)")).contains("! 23505");
+        db.run("drop table t");
+        assertThat(db.notices("call ha.undrop_table('t')"))
+                .isEqualTo("invalid index \"failed\" does not come back");
+    }
+
+    @Test
+    void whatHasChangedTheRowsThatSubscribersKept_failsTheCall() {
+        db.run(
+                """
+                create publication everything for all tables with (publish_via_partition_root);
+                create table up (k int primary key); create table other (k int)\
+                """);
+        db.createSlot();
+        var changes =
+                List.of(
+                        "truncate t",
+                        "truncate up cascade",
+                        "create table q partition of t default; commit; drop table q",
+                        "create table p (k int); insert into p values (1); drop table p",
+                        "create table p (k int); commit; alter table p rename to q");
+        for (var change : changes) {
+            db.run(
+                    """
+                    drop table if exists t, q; create table t (k int) partition by list (k);
+                    create table p partition of t (foreign key (k) references up) for values in (1)\
+                    """);
+            db.run("drop table p");
+            db.run("truncate other cascade; truncate up");
+            assertThat(undrop("'p'")).as(change).isEqualTo("CALL");
+            var call = "call ha.undrop_table('p', " + db.now() + ")";
+            db.run("drop table p");
+            assertThat(db.ask(change + "; " + call)).as(change).contains("! 55000 subscribers");
+            if (change.startsWith("truncate")) {
+                db.run(change);
+                assertThat(db.ask(call)).as(change).startsWith("! 55000 subscribers");
+            }
+        }
+    }
+
+    @Test
+    void forcedRowSecurity_needsARoleThatBypassesIt() {
+        db.run(
+                """
+                create role owner; grant all on schema public to owner; create table t (k int);
+                insert into t values (1);
+                alter table t owner to owner, enable row level security, force row level security\
+                """);
+        db.run("drop table t; set role owner");
+        assertThat(undrop("'t'")).startsWith("! 42501").contains("FORCE ROW LEVEL SECURITY");
+        db.run("reset role; alter role owner bypassrls; set role owner");
+        assertThat(db.run("call ha.undrop_table('t'); table t")).isEqualTo("CALL\n1");
     }
 
     @Test

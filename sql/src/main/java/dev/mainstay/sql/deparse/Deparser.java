@@ -51,7 +51,13 @@ public final class Deparser {
     /// Returns a deparser for display. It qualifies only the names that the search path would not
     /// find.
     public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle style) {
-        var names = new CurrentNames(new ObjectNameText(catalog, false), catalog, false);
+        return forUsers(catalog, catalog, formats, style);
+    }
+
+    /// Returns a deparser for display of SQL that was analyzed in the catalog `before` a rename.
+    public static Deparser forUsers(
+            CatalogView before, CatalogView after, Formats formats, DeparseStyle style) {
+        var names = new CurrentNames(new ObjectNameText(after, false), before, false);
         return new Deparser(names, formats, style, false);
     }
 

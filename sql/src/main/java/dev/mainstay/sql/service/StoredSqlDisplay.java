@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Formats the SQL stored in catalog descriptors as PostgreSQL shows it, like `ruleutils.c`.
 public interface StoredSqlDisplay {
+
+    /// Returns a display that gives each object the name that it has in another catalog. That
+    /// catalog must have all objects of the session's.
+    StoredSqlDisplay withNamesOf(CatalogView names);
 
     /// Formats an expression over the columns of `relation`.
     String expression(String sql, @Nullable Relation relation, boolean isPretty);

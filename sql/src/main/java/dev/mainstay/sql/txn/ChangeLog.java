@@ -4,11 +4,13 @@ import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What one transaction does to rows and definitions, in the order of execution, for logical
@@ -104,6 +106,23 @@ public final class ChangeLog {
             add(message);
         }
         return mode == Mode.ON;
+    }
+
+    /// Passes on the records so far, if there is a change among them.
+    public void replay(Consumer<ChangeRecord> sink) {
+        var unread = ByteBuffer.allocate(0);
+        for (long at = 0; at < changesEnd; at += PIECE_BYTES) {
+            var piece = at + PIECE_BYTES <= length ? fullPiece(at / PIECE_BYTES) : lastPiece;
+            int count = (int) Math.min(PIECE_BYTES, changesEnd - at);
+            unread = ByteBuffer.allocate(unread.remaining() + count).put(unread);
+            unread.put(piece, 0, count).flip();
+            while (unread.remaining() >= Integer.BYTES
+                    && unread.remaining() - Integer.BYTES >= unread.getInt(unread.position())) {
+                var record = new byte[unread.getInt()];
+                unread.get(record);
+                sink.accept(ChangeRecord.decode(new ByteSource(ByteBuffer.wrap(record))));
+            }
+        }
     }
 
     boolean hasChanges() {

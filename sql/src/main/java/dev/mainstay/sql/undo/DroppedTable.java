@@ -11,11 +11,6 @@ import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ChangeLogKeys;
-import dev.mainstay.sql.txn.ChangeLogReader;
-import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.PointInTime;
 import dev.mainstay.sql.undo.UndoContext.Past;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -55,9 +50,20 @@ record DroppedTable(Relation table, Past past) {
                     || !CatalogKeys.isUserDefined(table.oid())) {
                 throw ObjectErrors.wrongKind(name.relname(), "a permanent table");
             }
-            var past = context.at(dropRevision(context, view, table) - 1);
-            return new DroppedTable(requireNonNull(past.catalog().relation(table.oid())), past);
+            checkDropped(context, view, table);
+            return last(context, view, table);
         }
+    }
+
+    /// Returns the last committed state of a table that no longer exists for this transaction.
+    static DroppedTable last(UndoContext context, ReadView view, Relation table) {
+        var key = context.transaction().descriptorKey(table.oid());
+        var past =
+                context.at(
+                        view.record(key) != null
+                                ? view.position().revision()
+                                : view.history().deletionOf(Key.wrap(key)) - 1);
+        return new DroppedTable(requireNonNull(past.catalog().relation(table.oid())), past);
     }
 
     private static @Nullable Past lastSeen(
@@ -94,7 +100,7 @@ record DroppedTable(Relation table, Past past) {
                 .orElse(null);
     }
 
-    private static long dropRevision(UndoContext context, ReadView view, Relation table) {
+    private static void checkDropped(UndoContext context, ReadView view, Relation table) {
         var existing = context.today().relation(table.oid());
         if (existing != null) {
             throw SqlErrors.wrongState("table \"" + table.name() + "\" has not been dropped")
@@ -108,7 +114,6 @@ record DroppedTable(Relation table, Past past) {
                             "table \"" + table.name() + "\" was dropped by this transaction")
                     .withHint("Roll the transaction back.");
         }
-        return view.history().deletionOf(Key.wrap(key));
     }
 
     /// Returns the table and its partitions or inheritance children.
@@ -127,36 +132,8 @@ record DroppedTable(Relation table, Past past) {
         return requireNonNull(UndoContext.counterpart(table, past.catalog(), context.today()));
     }
 
-    /// Returns whether subscribers may have got changes under the table's name that came after its
-    /// last state: from the transaction that dropped it, or from a later table.
-    boolean hasLaterChanges(UndoContext context) {
-        long revision = past.catalog().pastRevision();
-        var schema = requireNonNull(past.catalog().namespace(table.namespace())).name();
-        try (var view = context.transaction().store().open()) {
-            if (lastRevisionWith(context, view, schema, table.name()) > revision) {
-                return true;
-            }
-            var head = ChangeLogKeys.head(past.catalog().databaseOid());
-            var written = view.history().written(head, revision + 1);
-            return written != null && isChangedIn(new ChangeLogReader(written.value()), view);
-        }
-    }
-
-    private boolean isChangedIn(ChangeLogReader log, ReadView view) {
-        try {
-            for (var record = log.next(view); record != null; record = log.next(view)) {
-                if ((record instanceof ChangeRecord.Row row && row.table() == table.oid())
-                        || (record instanceof ChangeRecord.Truncate truncate
-                                && truncate.tables().contains(table.oid()))) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (SqlException e) {
-            if (e.state() != SqlState.SNAPSHOT_TOO_OLD) {
-                throw e;
-            }
-            return true;
-        }
+    /// Returns the last revision that had the table.
+    long revision() {
+        return past.catalog().pastRevision();
     }
 }

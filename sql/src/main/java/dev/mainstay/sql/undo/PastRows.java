@@ -3,12 +3,14 @@ package dev.mainstay.sql.undo;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.undo.UndoContext.Past;
-import dev.mainstay.support.LsnText;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,12 +60,52 @@ final class PastRows {
     }
 
     private String from() {
-        boolean isWhole = old.isPartitioned() || now.isPartitioned();
-        return " FROM %s%s FOR SYSTEM_TIME AS OF '%s'"
-                .formatted(
-                        isWhole ? "" : "ONLY ",
-                        UndoContext.name(past.catalog(), old),
-                        LsnText.of(past.lsn()));
+        return " FROM " + only() + past.rowsOf(old);
+    }
+
+    private String only() {
+        return old.isPartitioned() || now.isPartitioned() ? "" : "ONLY ";
+    }
+
+    /// Returns an error for each generated column that has got other values than it had, as after a
+    /// change of its function. Call it when today's table has the rows.
+    List<SqlException> changedGeneratedColumns() {
+        var errors = new ArrayList<SqlException>();
+        for (var column : now.columns()) {
+            if (!column.isDropped() && column.isGenerated() && !hasOldValues(column)) {
+                errors.add(
+                        SqlErrors.wrongState(
+                                        "generated column \"%s\" of table \"%s\" gets other values than it had"
+                                                .formatted(column.name(), now.name()))
+                                .withDetail(
+                                        "Its expression, or a function that it calls, has changed"
+                                                + " since the values were stored."));
+            }
+        }
+        return errors;
+    }
+
+    private boolean hasOldValues(Column generated) {
+        if (source(generated) == null) {
+            return true;
+        }
+        // With its inputs, so that values which have only changed places are noticed too.
+        var compared = new ArrayList<>(List.of(generated));
+        for (var column : columns) {
+            var use =
+                    new Relation.Reference(
+                            generated.number(),
+                            BuiltInObjects.CLASS_RELATION,
+                            now.oid(),
+                            column.number());
+            if (now.references().contains(use)) {
+                compared.add(column);
+            }
+        }
+        var sources = compared.stream().map(column -> requireNonNull(source(column))).toList();
+        var today = only() + UndoContext.name(context.today(), now);
+        return RowChecksum.of(context, sources, only() + past.rowsOf(old))
+                .equals(RowChecksum.of(context, compared, today));
     }
 
     private String value(Column source, Column column) {
@@ -79,6 +121,13 @@ final class PastRows {
         var text = asText(quote(source.name()));
         var converted = "CAST(%s AS %s)".formatted(text, type);
         var oldType = context.typeName(past.catalog(), source.type(), source.typmod());
+        var composite = withOtherFields(source.type(), column.type());
+        if (composite != null) {
+            context.statements()
+                    .run(
+                            "SELECT%s WHERE %s IS NOT NULL LIMIT 1".formatted(from(), text),
+                            _ -> refuseFields(column, composite));
+        }
         // The values of a type that was made again come as text, in another format than the cast's.
         if (read != null || !oldType.equals(type)) {
             var changed =
@@ -87,6 +136,46 @@ final class PastRows {
             context.statements().run(changed, row -> refuse(column, oldType, type, row[0]));
         }
         return converted;
+    }
+
+    /// Returns today's composite type within a type whose fields are not those of the past, or
+    /// null. The text of a row has only the positions of its fields.
+    private @Nullable Relation withOtherFields(int oldType, int type) {
+        var then = compositeIn(past.catalog(), oldType);
+        var today = compositeIn(context.today(), type);
+        if (then == null || today == null) {
+            return null;
+        }
+        var before = UndoContext.columns(then);
+        var after = UndoContext.columns(today);
+        var other = before.size() == after.size() ? null : today;
+        for (int i = 0; other == null && i < before.size(); i++) {
+            var was = before.get(i);
+            var is = after.get(i);
+            boolean isSame =
+                    was.name().equals(is.name())
+                            || (then.oid() == today.oid() && was.number() == is.number());
+            other = isSame ? withOtherFields(was.type(), is.type()) : today;
+        }
+        return other;
+    }
+
+    private static @Nullable Relation compositeIn(CatalogView catalog, int oid) {
+        var type = catalog.requireBaseType(oid);
+        return type.isArray() ? compositeIn(catalog, type.element()) : catalog.relationOfType(oid);
+    }
+
+    private void refuseFields(Column column, Relation composite) {
+        throw SqlErrors.typeMismatch(
+                        "column \"%s\" of table \"%s\" uses the type %s, which had other attributes at that time"
+                                .formatted(
+                                        column.name(),
+                                        now.name(),
+                                        UndoContext.name(context.today(), composite)))
+                .withHint(
+                        "Give the type its old attributes if no table uses it. Otherwise copy the"
+                                + " rows with FOR SYSTEM_TIME AS OF, which returns the column as"
+                                + " text.");
     }
 
     private static String asText(String value) {

@@ -61,7 +61,30 @@ final class Rewind {
                                         .anyMatch(parent -> tables.containsKey(parent.oid())))
                         .toList();
         partitions.forEach(partition -> tables.remove(partition.oid()));
+        var kept = new KeptRows(context);
+        tables.values().forEach(table -> checkSubscribers(table, kept));
         write();
+    }
+
+    /// Subscribers have kept the rows of a dropped table or partition, and must not get them again.
+    private void checkSubscribers(Versions table, KeptRows kept) {
+        var today = context.today();
+        if (InheritanceTree.leaves(today, table.now).stream()
+                .noneMatch(leaf -> KeptRows.isPublished(today, leaf))) {
+            return;
+        }
+        for (var old : InheritanceTree.leaves(past.catalog(), table.old)) {
+            if (today.relation(old.oid()) == null
+                    && kept.areLeftOver(old)
+                    && context.hasRows("ONLY " + past.rowsOf(old))) {
+                throw SqlErrors.wrongState(
+                                "subscribers may still have the rows of the dropped table \"%s\", and would get them twice"
+                                        .formatted(old.name()))
+                        .withHint(
+                                "First TRUNCATE the table under whose name the rows were published,"
+                                        + " in the same transaction if you like.");
+            }
+        }
     }
 
     private Relation find(RangeVar name) {
@@ -170,6 +193,7 @@ final class Rewind {
                                 counts.deleted());
         context.env().sendNotice(Notice.notice(message));
         warnOfLostColumns(table, rows);
+        rows.changedGeneratedColumns().forEach(context::warn);
     }
 
     private void warnOfLostColumns(Versions table, PastRows rows) {
@@ -185,7 +209,7 @@ final class Rewind {
                 var warning =
                         new SqlException(SqlState.WARNING, message)
                                 .withHint("Add the column, and rewind the table again.");
-                context.env().sendNotice(new Notice(Notice.Severity.WARNING, warning));
+                context.warn(warning);
             }
         }
     }

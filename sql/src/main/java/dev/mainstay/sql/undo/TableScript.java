@@ -22,9 +22,11 @@ import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.system.InheritanceTables;
 import dev.mainstay.sql.system.function.ObjectDefinitions;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Writes the DDL that makes a dropped table again, as `pg_dump` would. Each method returns the
 /// texts of one step of [Undrop], and must run under the table's past catalog.
@@ -41,17 +43,22 @@ final class TableScript {
     private final StoredSqlDisplay texts;
     private final ObjectDefinitions definitions;
 
+    /// The table as `definitions` must get it to write its name.
+    private final Relation named;
+
     /// The parents of an inheritance child. A partition is made by itself, and attached later.
     private final List<Relation> parents;
 
-    TableScript(UndoContext context, DroppedTable dropped) {
+    /// @param names see [UndoContext#namesFor]
+    TableScript(UndoContext context, DroppedTable dropped, CatalogView names) {
         this.context = context;
         today = context.today();
         past = dropped.past().catalog();
         table = dropped.table();
         name = dropped.name();
-        texts = context.env().engine().storedSql();
-        definitions = new ObjectDefinitions(past, texts);
+        texts = context.env().engine().storedSql().withNamesOf(names);
+        definitions = new ObjectDefinitions(names, texts);
+        named = requireNonNull(names.relation(table.oid()));
         parents =
                 table.inheritance().isPartition()
                         ? List.of()
@@ -61,11 +68,17 @@ final class TableScript {
     /// Creates the empty table with its primary key, which orders the rows. It is unlogged for now.
     List<String> create() {
         var key = table.inheritance().key();
-        var own = columns().stream().filter(column -> isOwn(column.number())).map(this::column);
+        var own =
+                columns().stream()
+                        .filter(column -> isOwn(column.number()))
+                        .map(column -> column(column, !inheritsExpression(column)));
+        var template = keepsColumnOrder() ? null : templateName();
         var sql = new StringBuilder(key == null ? "CREATE UNLOGGED TABLE " : "CREATE TABLE ");
         sql.append(name).append(own.collect(Collectors.joining(", ", " (", ")")));
         if (!parents.isEmpty()) {
-            var names = parents.stream().map(this::todaysName);
+            var names =
+                    Stream.concat(
+                            Stream.ofNullable(template), parents.stream().map(this::todaysName));
             sql.append(names.collect(Collectors.joining(", ", " INHERITS (", ")")));
         }
         if (key != null) {
@@ -74,8 +87,8 @@ final class TableScript {
         if (!table.options().isEmpty()) {
             sql.append(" WITH (").append(ObjectDefinitions.options(table.options())).append(')');
         }
-        var steps =
-                new ArrayList<>(List.of(sql.toString(), alter("OWNER TO " + role(table.owner()))));
+        var create = template == null ? sql.toString() : withTemplate(template, sql.toString());
+        var steps = new ArrayList<>(List.of(create, alter("OWNER TO " + role(table.owner()))));
         for (var column : parents.isEmpty() ? List.<Column>of() : columns()) {
             steps.add(alter(column, column.isNotNull() ? "SET NOT NULL" : "DROP NOT NULL"));
         }
@@ -85,8 +98,42 @@ final class TableScript {
         return steps;
     }
 
+    /// Returns whether INHERITS, which puts the parents' columns first, gives the old columns.
+    private boolean keepsColumnOrder() {
+        var order = new LinkedHashSet<String>();
+        for (var parent : parents) {
+            var now = UndoContext.counterpart(parent, past, today);
+            UndoContext.columns(now == null ? parent : now).forEach(one -> order.add(one.name()));
+        }
+        columns().stream().filter(one -> isOwn(one.number())).forEach(one -> order.add(one.name()));
+        return List.copyOf(order).equals(columns().stream().map(Column::name).toList());
+    }
+
+    private String templateName() {
+        return UndoContext.name(past, table.namespace(), "ha_undrop_" + table.oid());
+    }
+
+    /// Surrounds CREATE TABLE with a short-lived first parent that has the columns in their order.
+    /// ALTER TABLE … INHERIT would keep the order too, but would make all columns local.
+    private String withTemplate(String template, String create) {
+        var columns = columns().stream().map(one -> column(one, inheritsExpression(one)));
+        return String.join(
+                "; ",
+                "CREATE UNLOGGED TABLE %s (%s)"
+                        .formatted(template, columns.collect(Collectors.joining(", "))),
+                create,
+                alter("NO INHERIT " + template),
+                "DROP TABLE " + template);
+    }
+
+    private boolean inheritsExpression(Column column) {
+        return parents.stream()
+                .map(parent -> parent.column(column.name()))
+                .anyMatch(inherited -> inherited != null && inherited.isGenerated());
+    }
+
     private List<Column> columns() {
-        return table.columns().stream().filter(column -> !column.isDropped()).toList();
+        return UndoContext.columns(table);
     }
 
     /// @param part the number of a column, or the oid of a check
@@ -94,7 +141,7 @@ final class TableScript {
         return parents.isEmpty() || !table.inheritance().inheritedOnly().contains(part);
     }
 
-    private String column(Column column) {
+    private String column(Column column, boolean hasExpression) {
         // A type or collation that still exists may have been renamed.
         var ofType = today.type(column.type()) == null ? past : today;
         var sql = new StringBuilder(quote(column.name())).append(' ');
@@ -105,11 +152,7 @@ final class TableScript {
             var ofCollation = CollationCatalog.of(today).find(collation) == null ? past : today;
             sql.append(" COLLATE ").append(CollationCatalog.of(ofCollation).name(collation));
         }
-        boolean inheritsExpression =
-                parents.stream()
-                        .map(parent -> parent.column(column.name()))
-                        .anyMatch(inherited -> inherited != null && inherited.isGenerated());
-        if (column.isGenerated() && !inheritsExpression) {
+        if (column.isGenerated() && hasExpression) {
             var expression = expression(requireNonNull(column.defaultText()));
             sql.append(" GENERATED ALWAYS AS (").append(expression).append(") STORED");
         }
@@ -181,7 +224,7 @@ final class TableScript {
         }
         for (var index : table.indexes()) {
             if (index.isValid() && table.constraintOf(index) == null) {
-                steps.add(definitions.index(table, index) + indexDetails(index));
+                steps.add(definitions.index(named, index) + indexDetails(index));
             }
         }
         var identity = table.replicaIdentity();
@@ -265,6 +308,36 @@ final class TableScript {
                         .formatted(todaysName(parent), name, bound));
     }
 
+    /// Creates the indexes of CREATE INDEX … ON ONLY that some partition still lacked. Before the
+    /// partitions are attached, such an index would be valid, and be built for all of them.
+    List<String> unfinishedIndexes() {
+        return table.indexes().stream()
+                .filter(index -> isUnfinished(table, index))
+                .map(index -> definitions.index(named, index) + indexDetails(index))
+                .toList();
+    }
+
+    private static boolean isUnfinished(Relation table, Index index) {
+        return table.isPartitioned() && !index.isValid() && table.constraintOf(index) == null;
+    }
+
+    /// Attaches a partition's indexes to the unfinished ones of a parent that has come back too.
+    List<String> attachIndexes() {
+        var parent = InheritanceTree.partitionedParent(past, table);
+        if (parent == null || today.relation(parent.oid()) != null) {
+            return List.of();
+        }
+        var steps = new ArrayList<String>();
+        for (var index : table.indexes()) {
+            var whole = parent.index(table.inheritance().parentPart(index.oid()));
+            if (whole != null && isUnfinished(parent, whole)) {
+                var target = UndoContext.name(past, parent.namespace(), whole.name());
+                steps.add("ALTER INDEX " + target + " ATTACH PARTITION " + indexName(index));
+            }
+        }
+        return steps;
+    }
+
     /// Creates the triggers. A partition has those of its parent already, but may have switched
     /// them on or off by itself.
     List<String> triggers() {
@@ -277,7 +350,7 @@ final class TableScript {
             } else {
                 boolean isUsual = trigger.enabled() == TriggerFiring.ORIGIN;
                 var firing = isUsual ? "" : "; " + firing(trigger);
-                steps.add(definitions.trigger(table, trigger) + firing + comment);
+                steps.add(definitions.trigger(named, trigger) + firing + comment);
             }
         }
         return steps;

@@ -5,9 +5,12 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.NameFunctions;
 import dev.mainstay.sql.function.Statements;
@@ -16,6 +19,8 @@ import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.PointInTime;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.support.LsnText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,13 @@ import org.jspecify.annotations.Nullable;
 record UndoContext(Env env, StoredTables tables, Statements statements) {
 
     /// A past state of the database.
-    record Past(CatalogView catalog, long lsn) {}
+    record Past(CatalogView catalog, long lsn) {
+
+        /// Returns the item of a FROM clause that reads a table in this state.
+        String rowsOf(Relation table) {
+            return "%s FOR SYSTEM_TIME AS OF '%s'".formatted(name(catalog, table), LsnText.of(lsn));
+        }
+    }
 
     Transaction transaction() {
         return env.session().current().transaction();
@@ -49,6 +60,36 @@ record UndoContext(Env env, StoredTables tables, Statements statements) {
 
     private static CatalogView withoutPath(CatalogView catalog) {
         return ((CatalogSnapshot) catalog).withSearchPath(List.of(BuiltInObjects.PG_CATALOG), 0);
+    }
+
+    /// Returns a catalog that only serves to name the objects of a past one. An object that still
+    /// exists has today's name. A dropped relation has its past name, which its successor gets.
+    CatalogView namesFor(CatalogView past) {
+        var today = today();
+        var objects = new ArrayList<>(today.objects());
+        for (var object : past.objects()) {
+            if (today.object(object.key()) == null) {
+                objects.add(object instanceof Relation old ? inTodaysSchema(old, past) : object);
+            }
+        }
+        return withoutPath(CatalogSnapshot.of(objects, today.epoch()));
+    }
+
+    private Relation inTodaysSchema(Relation old, CatalogView past) {
+        var then = past.namespace(old.namespace());
+        var schema = then == null ? null : env.catalog().namespace(then.name());
+        return schema == null ? old : old.withNamespace(schema.oid());
+    }
+
+    /// @param from the FROM clause without its keyword
+    boolean hasRows(String from) {
+        boolean[] found = {false};
+        statements.run("SELECT FROM " + from + " LIMIT 1", _ -> found[0] = true);
+        return found[0];
+    }
+
+    void warn(SqlException warning) {
+        env.sendNotice(new Notice(Notice.Severity.WARNING, warning));
     }
 
     /// Runs work that finds its catalog in the session, such as the deparser's, under another one.
@@ -86,9 +127,18 @@ record UndoContext(Env env, StoredTables tables, Statements statements) {
         if (same != null) {
             return same;
         }
-        var schema = other.namespace(requireNonNull(own.namespace(relation.namespace())).name());
-        var namesake = schema == null ? null : other.relation(schema.oid(), relation.name());
+        var namesake = namesake(relation, own, other);
         return namesake != null && own.relation(namesake.oid()) == null ? namesake : null;
+    }
+
+    /// Returns the relation that has the same qualified name in another catalog.
+    static @Nullable Relation namesake(Relation relation, CatalogView own, CatalogView other) {
+        var schema = other.namespace(requireNonNull(own.namespace(relation.namespace())).name());
+        return schema == null ? null : other.relation(schema.oid(), relation.name());
+    }
+
+    static List<Column> columns(Relation relation) {
+        return relation.columns().stream().filter(column -> !column.isDropped()).toList();
     }
 
     static String name(CatalogView catalog, Relation relation) {

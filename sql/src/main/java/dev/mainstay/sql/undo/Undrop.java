@@ -7,16 +7,14 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.change.StorageChange;
-import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.system.function.ObjectDefinitions;
 import dev.mainstay.sql.txn.PointInTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,6 +39,9 @@ final class Undrop {
     /// The old oids of the foreign keys so far, since both of a key's tables lead to it.
     private final Set<Integer> seenKeys = new HashSet<>();
 
+    /// The results of [UndoContext#namesFor], by the revisions of the past catalogs.
+    private final Map<Long, CatalogView> nameCatalogs = new HashMap<>();
+
     Undrop(UndoContext context, boolean skipsErrors) {
         this.context = context;
         this.skipsErrors = skipsErrors;
@@ -63,13 +64,18 @@ final class Undrop {
         tables.values().forEach(this::restoreSequences);
         step(TableScript::details, this::attempt);
         step(TableScript::attach, this::attempt);
+        step(TableScript::unfinishedIndexes, this::attempt);
+        step(TableScript::attachIndexes, this::attempt);
         tables.values().forEach(this::addOwnForeignKeys);
         tables.values().forEach(this::addReferringKeys);
         step(TableScript::triggers, this::attempt);
         step(TableScript::rowSecurity, this::require);
         step(TableScript::publications, this::attempt);
         tables.values().forEach(this::restoreGrants);
-        tables.values().forEach(this::checkSubscribers);
+        tables.values().forEach(one -> new UsedObjects(context, one).check());
+        var kept = new KeptRows(context);
+        tables.values().forEach(one -> checkSubscribers(one, kept));
+        tables.values().forEach(this::warnOfInvalidIndexes);
         warnOfViews();
     }
 
@@ -86,19 +92,61 @@ final class Undrop {
             return;
         }
         context.checkOwner(table);
+        checkRowSecurity(table);
+        checkParents(dropped);
+        new UsedObjects(context, dropped).checkColumns();
         table.inheritance().parents().stream()
                 .filter(found::containsKey)
                 .forEach(parent -> add(requireNonNull(found.get(parent)), found));
         tables.put(table.oid(), dropped);
     }
 
+    private void checkRowSecurity(Relation table) {
+        var security = table.rowSecurity();
+        var role = context.today().requireRole(context.env().session().identity().currentRole());
+        if (security.isEnabled()
+                && security.isForced()
+                && !table.isPartitioned()
+                && !role.isSuperuser()
+                && !role.bypassesRowSecurity()) {
+            throw SqlErrors.denied(
+                            "table \"%s\" had FORCE ROW LEVEL SECURITY, so its owner cannot read all its rows"
+                                    .formatted(table.name()))
+                    .withHint("Make the call as a superuser, or as an owner with BYPASSRLS.");
+        }
+    }
+
+    /// A child finds the columns of its parents by their names.
+    private void checkParents(DroppedTable dropped) {
+        for (var parent : InheritanceTree.parents(dropped.past().catalog(), dropped.table())) {
+            var now = context.today().relation(parent.oid());
+            for (var column : UndoContext.columns(parent)) {
+                var today = now == null ? column : now.column(column.number());
+                if (!today.isDropped() && !today.name().equals(column.name())) {
+                    report(
+                            SqlErrors.wrongState(
+                                    "column \"%s\" of the parent table \"%s\" has been renamed to \"%s\""
+                                            .formatted(
+                                                    column.name(), parent.name(), today.name())));
+                }
+            }
+        }
+    }
+
     private void step(Function<TableScript, List<String>> part, Consumer<String> runner) {
         for (var dropped : tables.values()) {
-            var script = new TableScript(context, dropped);
+            var script = script(dropped);
             context.under(dropped.past().catalog(), () -> part.apply(script)).stream()
                     .filter(sql -> !sql.isEmpty())
                     .forEach(runner);
         }
+    }
+
+    private TableScript script(DroppedTable dropped) {
+        var names =
+                nameCatalogs.computeIfAbsent(
+                        dropped.revision(), _ -> context.namesFor(dropped.past().catalog()));
+        return new TableScript(context, dropped, names);
     }
 
     private void require(String sql) {
@@ -130,7 +178,7 @@ final class Undrop {
                     "Remove the cause, or pass skip_errors => true to bring the table back"
                             + " anyway.");
         }
-        context.env().sendNotice(new Notice(Notice.Severity.WARNING, problem));
+        context.warn(problem);
     }
 
     private void load(DroppedTable dropped) {
@@ -143,11 +191,12 @@ final class Undrop {
         var list =
                 rows.columns.isEmpty() ? " " : names.collect(Collectors.joining(", ", " (", ") "));
         require("INSERT INTO " + dropped.name() + list + rows.query());
+        rows.changedGeneratedColumns().forEach(this::report);
     }
 
     private void restoreSequences(DroppedTable dropped) {
         var past = dropped.past().catalog();
-        for (var old : new TableScript(context, dropped).sequences()) {
+        for (var old : script(dropped).sequences()) {
             var now = requireNonNull(UndoContext.counterpart(old, past, context.today()));
             new PastSequences(context, past).restore(old, now);
         }
@@ -201,7 +250,7 @@ final class Undrop {
 
     private void restoreGrants(DroppedTable dropped) {
         var past = dropped.past().catalog();
-        var relations = new ArrayList<>(new TableScript(context, dropped).sequences());
+        var relations = new ArrayList<>(script(dropped).sequences());
         relations.add(dropped.table());
         for (var old : relations) {
             var now = requireNonNull(UndoContext.counterpart(old, past, context.today()));
@@ -220,20 +269,26 @@ final class Undrop {
 
     /// Subscribers have not seen the DROP, and have not got the rows again. Checks that the rows
     /// which they still have are these.
-    private void checkSubscribers(DroppedTable dropped) {
-        var today = context.today();
+    private void checkSubscribers(DroppedTable dropped, KeptRows kept) {
         var now = dropped.successor(context);
-        if (Publication.all(today).stream().anyMatch(publication -> publication.covers(today, now))
-                && (dropped.hasLaterChanges(context)
-                        || StorageChange.needsNetChanges(context.transaction()))) {
+        var cause = KeptRows.isPublished(context.today(), now) ? kept.whyChanged(dropped) : null;
+        if (cause != null) {
             report(
                     SqlErrors.wrongState(
                                     "subscribers of table \"%s\" may have other rows, and must copy it again"
                                             .formatted(now.name()))
-                            .withDetail(
-                                    "The transaction that dropped the table has also changed it, a"
-                                            + " later table had its name, or an upgrade is not"
-                                            + " finished."));
+                            .withDetail(cause));
+        }
+    }
+
+    /// An index that a failed CREATE INDEX CONCURRENTLY has left is of no use.
+    private void warnOfInvalidIndexes(DroppedTable dropped) {
+        var table = dropped.table();
+        for (var index : table.indexes()) {
+            if (!index.isValid() && !table.isPartitioned() && table.constraintOf(index) == null) {
+                var message = "invalid index \"%s\" does not come back".formatted(index.name());
+                context.warn(new SqlException(SqlState.WARNING, message));
+            }
         }
     }
 
@@ -253,7 +308,7 @@ final class Undrop {
             var warning =
                     new SqlException(SqlState.WARNING, message)
                             .withHint("pg_dump prints their definitions under ha.as_of.");
-            context.env().sendNotice(new Notice(Notice.Severity.WARNING, warning));
+            context.warn(warning);
         }
     }
 }
