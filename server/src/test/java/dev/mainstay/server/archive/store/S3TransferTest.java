@@ -1,5 +1,7 @@
 package dev.mainstay.server.archive.store;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import static dev.mainstay.server.archive.store.ArchiveFilesTest.random;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.utils.Md5Utils;
 
 /// Transfers with a server that has one object, demands checksums as a bucket with Object Lock
 /// does, and breaks off downloads.
@@ -69,7 +70,7 @@ class S3TransferTest {
                 case "GET" -> download(call);
                 case "PUT" -> {
                     requests.add(String.valueOf(call.getRequestURI().getQuery()));
-                    var md5 = Base64.getEncoder().encodeToString(Md5Utils.computeMD5Hash(body));
+                    var md5 = md5(body);
                     boolean isRight = md5.equals(call.getRequestHeaders().getFirst("Content-MD5"));
                     call.sendResponseHeaders(isRight ? 200 : 400, -1);
                 }
@@ -145,6 +146,14 @@ class S3TransferTest {
             assertThatThrownBy(in::readAllBytes)
                     .hasMessageStartingWith(
                             "the download of s3://b/f breaks off after 4 bytes: the server");
+        }
+    }
+
+    private static String md5(byte[] bytes) {
+        try {
+            return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
         }
     }
 }
