@@ -41,45 +41,35 @@ class PostgresComparisonTest {
 
     @Test
     void mainstayAnswersSql_asPostgresDoes() throws IOException {
-        var checked = Set.of("ddl.sql", "dump.sql", "migration.sql");
-        var all = files();
-        // The long form runs every file.
-        var some =
-                all.stream()
-                        .filter(file ->
-                                all.indexOf(file) % 2 == 0
-                                        || checked.contains(file.getFileName().toString()));
-        compare(System.getProperty("sql.files") == null ? some.toList() : all, checked::contains);
+        compare(Set.of("ddl.sql", "dump.sql", "migration.sql")::contains);
     }
 
     @Test
     @Tag("long")
     void afterEveryScript_catalogsCanBeRead_andTheDumpRestores() throws IOException {
-        compare(files(), _ -> true);
+        compare(_ -> true);
     }
 
     /// @param isChecked whether [CatalogChecks] run after the file of this name
-    private static void compare(List<Path> files, Predicate<String> isChecked) throws IOException {
+    private static void compare(Predicate<String> isChecked) throws IOException {
         var running = Integer.getInteger("sql.port");
         try (var postgres = PostgresServers.start(0, "fsync=off")) {
             if (running != null) {
-                assertThat(differences(postgres.port(0), running, files, isChecked)).isEmpty();
+                assertThat(differences(postgres.port(0), running, isChecked)).isEmpty();
                 return;
             }
             try (var mainstay = MainstayCluster.startCalm(1)) {
-                assertThat(differences(postgres.port(0), mainstay.sqlPort(0), files, isChecked))
-                        .isEmpty();
+                assertThat(differences(postgres.port(0), mainstay.sqlPort(0), isChecked)).isEmpty();
             }
         }
     }
 
-    private static List<String> differences(
-            int expected, int tested, List<Path> files, Predicate<String> isChecked)
+    private static List<String> differences(int expected, int tested, Predicate<String> isChecked)
             throws IOException {
         var found = new ArrayList<String>();
         var accepted = Files.readAllLines(FILES.resolve("accepted.txt"));
         int count = 0;
-        for (var file : files) {
+        for (var file : files()) {
             var statements = SqlScript.statements(file);
             count += statements.size();
             try (var one = new SqlClient(expected, "postgres", SETTINGS);
