@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /// One call of `ha.erase_history`, which raises the [HistoryHorizon] of the session's database.
 ///
 /// A slot's consumer needs the change that masks a value as much as any other, so the call waits
-/// for the slots. A logical slot that is passed by force is lost.
+/// for the slots. With `force`, a logical slot that is still behind is lost.
 final class HistoryEraser {
 
     private static final Duration POLL = Duration.ofMillis(200);

@@ -38,7 +38,7 @@ public record StoredSlot(
     public record Failures(int count, String error) {
         static final Failures NONE = new Failures(0, "");
 
-        /// A consumer may be restarted before it has confirmed anything, so once says nothing.
+        /// A healthy consumer may be restarted this often before it has confirmed anything.
         private static final int DEPARTURES_MAX = 2;
 
         public boolean isFailing() {
