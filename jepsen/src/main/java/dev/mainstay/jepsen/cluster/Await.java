@@ -8,7 +8,12 @@ import java.util.function.Supplier;
 /// Polls a condition on the caller's thread, with a time limit.
 public final class Await {
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
+
+    /// A pause is this many times as long as the check before it. Many checks open connections or
+    /// start processes, and would otherwise take the processor from the nodes that they wait for.
+    private static final int PAUSE_PER_CHECK = 8;
 
     private Await() {}
 
@@ -56,8 +61,19 @@ public final class Await {
     private static void await(
             String what, Duration atMost, Deadline deadline, BooleanSupplier condition)
             throws InterruptedException {
-        if (!deadline.await(LOOK_EVERY, condition)) {
-            throw new Overdue(what, atMost);
+        while (true) {
+            long began = System.nanoTime();
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            long pauseNanos =
+                    Math.clamp(
+                            PAUSE_PER_CHECK * (System.nanoTime() - began),
+                            SHORTEST_PAUSE.toNanos(),
+                            LONGEST_PAUSE.toNanos());
+            if (!deadline.sleep(Duration.ofNanos(pauseNanos))) {
+                throw new Overdue(what, atMost);
+            }
         }
     }
 
