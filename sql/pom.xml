@@ -3,6 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.mainstay</groupId><artifactId>parent</artifactId><version>0.4.0</version></parent>
   <artifactId>sql</artifactId>
+  <properties><test.forks>2</test.forks></properties>
   <dependencies>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>dev.mainstay</groupId><artifactId>support</artifactId><type>test-jar</type></dependency>
@@ -63,7 +64,6 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <test>ScriptsTest,IsolationTest,ThresholdPathsTest,EmptyTableLoadTest,RewindTableTest</test>
-                  <forkCount>2</forkCount>
                   <reportNameSuffix>tiny</reportNameSuffix>
                   <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>
                 </configuration>

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -281,8 +282,18 @@ class LinearizabilityTest {
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3})
-    void agreesWithTryingEveryOrder_onSmallHistories(long seed) {
+    @ValueSource(longs = {2, 3})
+    @Tag("long")
+    void agreesWithTryingEveryOrder_onMoreSmallHistories(long seed) {
+        assertAgreesWithEveryOrder(seed);
+    }
+
+    @Test
+    void agreesWithTryingEveryOrder_onSmallHistories() {
+        assertAgreesWithEveryOrder(1);
+    }
+
+    private static void assertAgreesWithEveryOrder(long seed) {
         var random = new SplittableRandom(seed);
         int invalid = 0;
         for (int i = 0; i < 4_000; i++) {

@@ -62,6 +62,8 @@ class ClusterTest {
     }
 
     @Tag("blackbox")
+    @Tag("long")
+    @Tag("faults")
     @Test
     void aClusterElectsAnotherLeader_whenItsLeaderIsKilled_andLeavesNothingBehind()
             throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.EtcdCluster;
 import dev.mainstay.jepsen.cluster.ExternalCommand;
+import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class EtcdctlComparisonTest {
 
     private static final int NODES = 3;
+    private static final int WARM_UP_PUTS = 500;
 
     @Test
     void mainstayAnswersEtcdctl_asEtcdDoes() throws IOException {
@@ -46,6 +48,7 @@ class EtcdctlComparisonTest {
     @Test
     void checkPerf_passes() throws IOException {
         try (var mainstay = MainstayCluster.startCalm(NODES)) {
+            mainstay.endpoints().forEach(EtcdctlComparisonTest::warmUp);
             var endpoints = "--endpoints=" + String.join(",", mainstay.endpoints());
             var ran =
                     ExternalCommand.run(
@@ -56,6 +59,16 @@ class EtcdctlComparisonTest {
 
             assertThat(ran.out() + ran.err()).contains("PASS").doesNotContain("FAIL");
             assertThat(ran.exit()).isZero();
+        }
+    }
+
+    /// `check perf` judges a cluster in service by its slowest request. Three nodes that have just
+    /// started on one small machine are still loading and compiling their code.
+    private static void warmUp(String endpoint) {
+        try (var keys = new KeyValues(endpoint)) {
+            for (int i = 0; i < WARM_UP_PUTS; i++) {
+                keys.put("warm-up", "value " + i);
+            }
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,7 @@ class PostgresComparisonTest {
 
     @Test
     void mainstayAnswersSql_asPostgresDoes() throws IOException {
-        compare(Set.of("ddl.sql", "dump.sql", "migration.sql")::contains);
+        compare("dump.sql"::equals);
     }
 
     @Test

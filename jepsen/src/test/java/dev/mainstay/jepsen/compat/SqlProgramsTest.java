@@ -102,6 +102,7 @@ class SqlProgramsTest {
     }
 
     /// `-Dextremes.seed=N` draws other values and indexes.
+    @Tag("long")
     @Test
     void extremeValuesOfEveryType_endNoNode_andSurviveADumpAndARestart()
             throws IOException, SQLException {

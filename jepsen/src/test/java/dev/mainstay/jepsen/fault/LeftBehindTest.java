@@ -76,6 +76,8 @@ class LeftBehindTest {
         }
     }
 
+    @Tag("long")
+    @Tag("faults")
     @Test
     void aNodeWhoseDiskWasErased_isRefusedUnderItsOldId_andReturnsAsANewMember() throws Exception {
         var leader = cluster.awaitLeader();

@@ -203,6 +203,7 @@ class RudeClientTest {
 
     /// They are more than a node's native memory or, where they are small, than its heap. Of one
     /// kind all has come but the end of the call.
+    @Tag("long")
     @ParameterizedTest(name = "{0}: {1} x {2}, {4} of {3} bytes")
     @CsvSource({
         "etcdserverpb.KV/Put, 500, 1, 1500000, 1040000",
@@ -235,6 +236,7 @@ class RudeClientTest {
 
     /// Most of them wait in the middle: a connection takes their headers at once, but not all of
     /// their content.
+    @Tag("long")
     @Test
     void aClientThatBeginsAsManyCallsAsItMay_isNoRudeOne() throws InterruptedException {
         int calls = 50_000;

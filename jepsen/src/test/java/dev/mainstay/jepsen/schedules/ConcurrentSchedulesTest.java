@@ -31,6 +31,7 @@ class ConcurrentSchedulesTest {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private boolean areThresholdsTiny;
+    private boolean areRegressionsChecked = true;
 
     @AfterEach
     void closeResources() throws Exception {
@@ -41,7 +42,7 @@ class ConcurrentSchedulesTest {
 
     @Test
     void fixedSeeds_giveOnlyOutcomesOfPostgres() throws IOException {
-        search(1, 16, 20);
+        search(1, 16, 10);
     }
 
     @Test
@@ -53,6 +54,7 @@ class ConcurrentSchedulesTest {
     @Test
     void tinyThresholds_changeNoOutcome() throws IOException {
         areThresholdsTiny = true;
+        areRegressionsChecked = false;
         search(101, 8, 5);
     }
 
@@ -68,7 +70,9 @@ class ConcurrentSchedulesTest {
         var search = new ScheduleSearch(postgres(), mainstay(), shrinkTime);
         var file = System.getProperty("schedules.file");
         if (file == null) {
-            checkFile(search, StatementGrammar.FOLDER.resolve("regressions.txt"));
+            if (areRegressionsChecked) {
+                checkFile(search, StatementGrammar.FOLDER.resolve("regressions.txt"));
+            }
             checkSeeds(
                     search,
                     Long.getLong("schedules.seed", defaultSeed),

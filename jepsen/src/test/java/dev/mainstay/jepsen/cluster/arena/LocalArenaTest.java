@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("blackbox")
+@Tag("long")
+@Tag("faults")
 class LocalArenaTest {
 
     private static final Duration RECOVERY = Duration.ofSeconds(30);
