@@ -90,7 +90,7 @@ final class ArchivePruner {
     /// timeline must stay restorable. The cluster may lack the right to another cluster's files,
     /// which must not stop its own archiving.
     private long reviewOtherTimelines(ArchiveFolder timeline, ArchiveSettings settings) {
-        long now = ArchiveState.nowMicros();
+        long now = state.nowMicros();
         long horizon = now - TimeUnit.MICROSECONDS.convert(settings.retention());
         try {
             if (ArchiveFolder.all(timeline.files()).size() > 1) {

@@ -19,6 +19,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
@@ -47,6 +48,7 @@ final class ArchiveState {
     private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     private final Gateway gateway;
+    private final InstantSource clock;
     private final SettingCache<Timelines> timelines;
 
     /// A restore point that waits for the archiver.
@@ -57,13 +59,14 @@ final class ArchiveState {
         static final Gson GSON = new Gson();
     }
 
-    ArchiveState(Gateway gateway) {
+    ArchiveState(Gateway gateway, InstantSource clock) {
         this.gateway = gateway;
+        this.clock = clock;
         timelines = new SettingCache<>(gateway::store, Timelines::of);
     }
 
-    static long nowMicros() {
-        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    long nowMicros() {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
     }
 
     /// Returns whether an entry has nothing but what the archiver itself writes. Recording that

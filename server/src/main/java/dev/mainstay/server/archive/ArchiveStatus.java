@@ -33,8 +33,8 @@ record ArchiveStatus(
     /// @param last what could not be archived
     /// @param problem why the leader's last attempt failed; empty if it succeeded
     record Failures(long count, String last, long micros, String problem) {
-        Failures plus(String what, String newProblem) {
-            return new Failures(count + 1, what, ArchiveState.nowMicros(), newProblem);
+        Failures plus(String what, String newProblem, long nowMicros) {
+            return new Failures(count + 1, what, nowMicros, newProblem);
         }
 
         Failures resolved() {

@@ -12,6 +12,7 @@ import dev.mainstay.sql.service.ArchiveService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,7 +73,7 @@ public final class Archiver implements AutoCloseable {
         this.entries = entries;
         this.holds = holds;
         this.config = config;
-        state = new ArchiveState(gateway);
+        state = new ArchiveState(gateway, InstantSource.system());
         service = new NodeArchiveService(gateway, state, config.archive());
         holdLog(state.status());
         DurableFiles.deleteTree(BackupUpload.scratch(config));

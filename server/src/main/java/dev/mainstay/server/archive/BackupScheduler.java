@@ -89,7 +89,8 @@ final class BackupScheduler {
                                                 : status.failures()
                                                         .plus(
                                                                 "base backup",
-                                                                status.failures().problem())));
+                                                                status.failures().problem(),
+                                                                state.nowMicros())));
         if (isTaken) {
             backoff.reset();
         }
@@ -117,7 +118,7 @@ final class BackupScheduler {
             }
         } else if (usable == null
                 || usable.at().index() <= state.verification(timeline.name()).spoiledIndex()
-                || ArchiveState.nowMicros() - usable.at().micros()
+                || state.nowMicros() - usable.at().micros()
                         >= TimeUnit.MICROSECONDS.convert(settings.backupInterval())) {
             request(last, !last.problem().isEmpty());
         }

@@ -222,7 +222,13 @@ final class LeaderArchiver implements ArchiveTask {
             }
             state.proveLeadership(term);
             opened =
-                    NewTimeline.begin(files, gateway, entries, status.timeline(), access.isTrial());
+                    NewTimeline.begin(
+                            files,
+                            gateway,
+                            entries,
+                            status.timeline(),
+                            access.isTrial(),
+                            state.nowMicros());
             LOG.info("begins the timeline {}: {}", files.url(opened.folder().name()), obstacle);
         }
         var name = opened.folder().name();
@@ -258,7 +264,10 @@ final class LeaderArchiver implements ArchiveTask {
                 status ->
                         status.with(
                                 status.failures()
-                                        .plus("log after index " + status.log().index(), problem)));
+                                        .plus(
+                                                "log after index " + status.log().index(),
+                                                problem,
+                                                state.nowMicros())));
     }
 
     @Override

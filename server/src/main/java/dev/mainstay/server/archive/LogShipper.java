@@ -87,7 +87,7 @@ final class LogShipper {
         }
         isWanted = false;
         shippedNanos = System.nanoTime();
-        long untilMicros = ArchiveState.nowMicros();
+        long untilMicros = state.nowMicros();
         state.proveLeadership(term);
         timeline.checkAccess();
         var end = StateDigest.of(gateway.store());
@@ -191,7 +191,7 @@ final class LogShipper {
                                             status.log().gapAfter(),
                                             status.log().count() + 1,
                                             segment.name(),
-                                            ArchiveState.nowMicros())));
+                                            state.nowMicros())));
         }
     }
 

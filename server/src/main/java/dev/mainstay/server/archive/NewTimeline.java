@@ -28,7 +28,8 @@ record NewTimeline(ArchiveFolder folder, long afterIndex) {
             Gateway gateway,
             EntrySource entries,
             String previous,
-            boolean isTrial)
+            boolean isTrial,
+            long nowMicros)
             throws IOException {
         ArchiveFork fork;
         Timelines promotions;
@@ -49,7 +50,9 @@ record NewTimeline(ArchiveFolder folder, long afterIndex) {
                         && !new ArchiveFolder(files, fork.timeline()).isTrial()
                         && !promotions.promotions().isEmpty()
                         && promotions.promotions().getLast().fence() != 0;
-        var folder = ArchiveFolder.create(files, gateway.clusterId(), isTrial && !hasTakenOver);
+        var folder =
+                ArchiveFolder.create(
+                        files, gateway.clusterId(), isTrial && !hasTakenOver, nowMicros);
         var tree = TimelineTree.read(files);
         var parent = fork == null ? null : tree.find(fork.timeline());
         TimelineHistory.write(

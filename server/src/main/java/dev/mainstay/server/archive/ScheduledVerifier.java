@@ -82,9 +82,8 @@ final class ScheduledVerifier implements ArchiveTask {
     }
 
     /// A time in the future is from a wrong clock, and must not put the next check off.
-    private static boolean hasPassed(Duration interval, long sinceMicros) {
-        return Math.abs(ArchiveState.nowMicros() - sinceMicros)
-                >= TimeUnit.MICROSECONDS.convert(interval);
+    private boolean hasPassed(Duration interval, long sinceMicros) {
+        return Math.abs(state.nowMicros() - sinceMicros) >= TimeUnit.MICROSECONDS.convert(interval);
     }
 
     private void beginRound() {
@@ -118,15 +117,11 @@ final class ScheduledVerifier implements ArchiveTask {
             record(
                     last,
                     new VerificationStatus(
-                            status.timeline(),
-                            self,
-                            ArchiveState.nowMicros(),
-                            "",
-                            result.spoiledIndex()));
+                            status.timeline(), self, state.nowMicros(), "", result.spoiledIndex()));
             beginRound();
             return;
         }
-        failedMicros = failedMicros == 0 ? ArchiveState.nowMicros() : failedMicros;
+        failedMicros = failedMicros == 0 ? state.nowMicros() : failedMicros;
         nextAttempt = Deadline.in(backoff.next());
         var more = faults.size() == 1 ? "" : " (the first of %d faults)".formatted(faults.size());
         if (record(last, last.with(self, faults.getFirst() + more, result.spoiledIndex()))) {

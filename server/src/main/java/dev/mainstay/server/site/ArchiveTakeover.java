@@ -9,6 +9,7 @@ import dev.mainstay.server.follow.ArchiveSource;
 import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.group.ArchivePrimary;
+import dev.mainstay.server.group.Timelines;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -79,27 +80,35 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
                 .open(node.config.archive(), node.gateway.store(), following.isReplaceable());
     }
 
-    /// Returns why a node may lack something that the archive has; empty if it has everything.
     private String findUnread(Probe best) {
-        long index = best.position().index();
         try (var archive = open()) {
-            var followed = archive.followed();
-            followed.requireCurrent(Duration.ZERO);
-            var history = ArchiveSource.history(archive);
-            if (Objects.requireNonNull(best.following()).isReplaceable()
-                    || (history != null && !history.continues(best.state().timelines(), index))) {
-                return "its data are not yet those of the timeline " + followed.timeline().name();
-            }
-            long end = followed.timeline().lastIndex();
-            if (index >= end) {
-                return "";
-            }
-            // A failure of this read is the cause that the operator needs.
-            var _ = archive.readAfter(new LogIndex(index), 1);
-            return "it is at log index %d, and the primary had reached %d".formatted(index, end);
+            return findUnread(
+                    archive,
+                    best.position().index(),
+                    best.state().timelines(),
+                    Objects.requireNonNull(best.following()).isReplaceable());
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    /// Returns why a state may lack something that the archive has; empty if it has everything.
+    static String findUnread(
+            ArchiveReader archive, long index, Timelines timelines, boolean isReplaceable)
+            throws IOException {
+        var followed = archive.followed();
+        followed.requireCurrent(Duration.ZERO);
+        var history = ArchiveSource.history(archive);
+        if (isReplaceable || (history != null && !history.continues(timelines, index))) {
+            return "its data are not yet those of the timeline " + followed.timeline().name();
+        }
+        long end = followed.timeline().lastIndex();
+        if (index >= end) {
+            return "";
+        }
+        // A failure of this read is the cause that the operator needs.
+        var _ = archive.readAfter(new LogIndex(index), 1);
+        return "it is at log index %d, and the primary had reached %d".formatted(index, end);
     }
 
     private ArchivePrimary primary() {

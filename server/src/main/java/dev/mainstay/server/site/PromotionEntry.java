@@ -48,6 +48,11 @@ record PromotionEntry(
         CascadingReplicas replicas) {
 
     CommittedEntry after(ReadView state) {
+        return after(state, System.currentTimeMillis() * 1_000);
+    }
+
+    /// @param micros the time of the promotion
+    CommittedEntry after(ReadView state, long micros) {
         var random = new SecureRandom();
         var at = state.position();
         var fence = WriteFence.Value.of(state);
@@ -58,7 +63,6 @@ record PromotionEntry(
                         new LogPosition(at.term(), new LogIndex(at.index())),
                         fence.id(),
                         entryTerm);
-        long micros = System.currentTimeMillis() * 1_000;
         long idHigh = random.nextLong() | Long.MIN_VALUE;
         var commands = new ArrayList<byte[]>();
         settings(state, timeline, micros)

@@ -43,7 +43,8 @@ class TimelineCheckTest {
                 ArchiveFolder.create(
                         ArchiveFiles.open("file://" + folder + "/archive", ArchiveAccess.DEFAULT),
                         7,
-                        false);
+                        false,
+                        0);
         try (var store = StateImage.open(folder.resolve("live"))) {
             for (int index = 0; index <= 4; index++) {
                 store.advance(index, 1);

@@ -65,12 +65,12 @@ public final class ArchiveFolder {
     /// Creates a timeline, named after the cluster's id and the present time.
     ///
     /// @param isTrial whether a restore takes the timeline only on request
-    public static ArchiveFolder create(ArchiveFiles files, long cluster, boolean isTrial)
-            throws IOException {
+    public static ArchiveFolder create(
+            ArchiveFiles files, long cluster, boolean isTrial, long nowMicros) throws IOException {
         var name =
                 HexFormat.of().toHexDigits(cluster)
                         + "-"
-                        + CREATED.format(Instant.now())
+                        + CREATED.format(Instant.EPOCH.plus(nowMicros, ChronoUnit.MICROS))
                         + (isTrial ? TRIAL : "");
         var timeline = new ArchiveFolder(files, name);
         timeline.touch(ArchiveFiles.MARKER);

@@ -73,7 +73,7 @@ class RecoveryTest implements RecoveryProgress {
     @BeforeEach
     void beginTimeline() throws IOException {
         store = StateImage.open(folder.resolve("live"));
-        timeline = ArchiveFolder.create(files(), CLUSTER, false);
+        timeline = ArchiveFolder.create(files(), CLUSTER, false, 1_000_000);
         append(1_000, commit());
         backUp(timeline());
     }
@@ -383,7 +383,7 @@ class RecoveryTest implements RecoveryProgress {
     void aTrialsTimeline_isTakenOnlyByName_andTwoClustersAreNeverGuessedBetween()
             throws IOException {
         append(2_000, commit());
-        var trial = ArchiveFolder.create(files(), CLUSTER + 1, true);
+        var trial = ArchiveFolder.create(files(), CLUSTER + 1, true, 2_000_000);
         backUp(trial);
         assertThat(restore(RecoveryTarget.NEWEST)).containsExactly(1);
         assertThat(said)
@@ -394,7 +394,7 @@ class RecoveryTest implements RecoveryProgress {
                                 .name())
                 .isEqualTo(trial.name());
 
-        backUp(ArchiveFolder.create(files(), CLUSTER + 2, false));
+        backUp(ArchiveFolder.create(files(), CLUSTER + 2, false, 3_000_000));
         assertThatThrownBy(() -> check(RecoveryTarget.NEWEST))
                 .hasMessageContaining("name one with --timeline");
         assertThat(restore(time(1_000))).containsExactly(1);
