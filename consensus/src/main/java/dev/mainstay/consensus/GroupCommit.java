@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +114,7 @@ public final class GroupCommit implements AutoCloseable {
             long since) {}
 
     private final Appender appender;
-    private final LongSupplier micros;
+    private final EntryClock clock;
     private final Semaphore window = new Semaphore(WINDOW);
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
     private final LongAdder entries = new LongAdder();
@@ -142,10 +141,9 @@ public final class GroupCommit implements AutoCloseable {
 
     private final Condition arrived = lock.newCondition();
 
-    /// @param micros the clock that stamps entries, microseconds since 1970
-    public GroupCommit(String name, Appender appender, LongSupplier micros) {
+    public GroupCommit(String name, Appender appender, EntryClock clock) {
         this.appender = appender;
-        this.micros = micros;
+        this.clock = clock;
         this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
@@ -300,6 +298,7 @@ public final class GroupCommit implements AutoCloseable {
             window.release();
             return;
         }
+        long micros = clock.stamp(this::appendEmpty);
         var flying = new InFlight(batch, drained.getFirst().since);
         inFlight.add(flying);
         entries.increment();
@@ -307,12 +306,23 @@ public final class GroupCommit implements AutoCloseable {
         batchMax = Math.max(batchMax, batch.size());
         carried = batch.size();
         appender.append(
-                EntryCodec.encode(
-                        micros.getAsLong(), batch.stream().map(QueuedCommand::command).toList()),
+                EntryCodec.encode(micros, batch.stream().map(QueuedCommand::command).toList()),
                 flying);
         if (flying.isPlaced) {
             batch.subList(0, early).forEach(GroupCommit::reportPlaced);
         }
+    }
+
+    private void appendEmpty(long micros) {
+        appender.append(
+                EntryCodec.encode(micros, List.of()),
+                new EntryCallback() {
+                    @Override
+                    public void applied() {}
+
+                    @Override
+                    public void lost(ProposalFailure lost) {}
+                });
     }
 
     private static void reportPlaced(QueuedCommand waiting) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class GroupCommitTest {
 
     private final ScriptedAppender appender = new ScriptedAppender();
-    private final GroupCommit commit = new GroupCommit("proposer", appender, () -> 5);
+    private final GroupCommit commit = new GroupCommit("proposer", appender, _ -> 5);
     private final LinkedBlockingQueue<ProposalFailure> lost = new LinkedBlockingQueue<>();
 
     private record Appended(List<ByteBuffer> commands, GroupCommit.EntryCallback fate) {
@@ -79,6 +79,21 @@ class GroupCommitTest {
 
     private void propose(int bytes) {
         commit.propose(new byte[bytes], Footprint.GROWS, lost::add);
+    }
+
+    @Test
+    void theClocksEmptyEntries_comeBeforeTheCommands() throws Exception {
+        EntryClock jumping =
+                emptyEntry -> {
+                    emptyEntry.accept(4);
+                    return 5;
+                };
+        try (var other = new GroupCommit("proposer", appender, jumping)) {
+            other.start();
+            other.propose(new byte[3], Footprint.GROWS, _ -> {});
+            assertThat(appender.next().sizes()).isEmpty();
+            assertThat(appender.next().sizes()).containsExactly(3);
+        }
     }
 
     @Test

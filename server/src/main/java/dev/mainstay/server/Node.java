@@ -199,6 +199,7 @@ public final class Node implements AutoCloseable {
                 core.log::replaceState,
                 core.links::isFetching,
                 core.log::gauges,
+                core.clocks,
                 archiver,
                 jobs);
     }
@@ -274,6 +275,7 @@ public final class Node implements AutoCloseable {
         metrics.add("log", core.log::gauges);
         metrics.add("store", () -> core.machine.store().gauges());
         metrics.add("gateway", gateway::gauges);
+        metrics.add("clock", core.clocks::gauges);
         metrics.add("links", core.links::gauges);
         metrics.add("archive", archiver::gauges);
         metrics.add("jobs", jobs::gauges);

@@ -5,6 +5,7 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogSettings;
+import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ratis.RatisLog;
@@ -13,13 +14,17 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.EntryService;
 import dev.mainstay.server.follow.FollowFile;
 import dev.mainstay.server.follow.LocalSource;
+import dev.mainstay.server.follow.Probe;
 import dev.mainstay.server.follow.PullParts;
 import dev.mainstay.server.follow.PulledLog;
+import dev.mainstay.server.gateway.ClockComparison;
+import dev.mainstay.server.gateway.ClusterClock;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.job.Jobs;
+import dev.mainstay.server.peer.ClockRpc;
 import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.peer.ServedCheckpoints;
@@ -43,6 +48,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +68,7 @@ final class NodeReplication {
     final GroupStateMachine machine;
     final PeerLinks links;
     final ServedCheckpoints checkpoints;
+    final ClockComparison clocks;
     final ReplicatedLog log;
     final LocalSource source;
     private final SiteService sites;
@@ -114,9 +121,11 @@ final class NodeReplication {
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
         var settings = logSettings(raftTls == null ? PeerEncryption.NONE : raftTls);
         var following = FollowFile.open(config.directory());
+        clocks = new ClockComparison(gateway, this::readClock);
         log =
                 following == null
-                        ? RatisLog.start(settings, identity, machine, gateway.listener(), links)
+                        ? RatisLog.start(
+                                settings, identity, machine, gateway.listener(), links, clocks)
                         : openPulledLog(settings, following);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
         source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
@@ -144,6 +153,33 @@ final class NodeReplication {
                         images,
                         gateway::markProven),
                 gateway.listener());
+    }
+
+    private Optional<ClusterClock.Reading> readClock(Member member, Duration timeout) {
+        var reading =
+                ClockRpc.ask(
+                        links.channel(member),
+                        identity.group(),
+                        timeout,
+                        () -> probeClock(member, timeout));
+        if (reading.isEmpty() && !gateway.clock().isKnown()) {
+            // The first entry waits for this answer, maybe before the jobs run.
+            links.reconnect();
+        }
+        return reading;
+    }
+
+    /// Reads the clock of a Raft member of release 0.3, which shows it only to a probe.
+    private Optional<ClusterClock.Reading> probeClock(Member member, Duration timeout) {
+        try {
+            var probe =
+                    Probe.ask(links.channel(member), Probe.Request.of(identity.group()), timeout);
+            return probe.following() == null
+                    ? Optional.of(ClusterClock.Reading.ofWall(probe.primary().micros()))
+                    : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     private void checkFormat() throws CannotStartException {
@@ -192,6 +228,7 @@ final class NodeReplication {
     void addJobs(Jobs jobs) {
         var rarely = Duration.ofSeconds(10);
         jobs.onTimer("reconnect members", links::reconnect).every(Duration.ofMillis(300));
+        jobs.everywhere("compare clocks", clocks::run).every(clocks::pause);
         jobs.everywhere("delete old checkpoints", this::deleteOldCheckpoints).every(rarely);
         jobs.everywhere("publish addresses", this::publishAddresses).every(rarely);
         jobs.everywhere("watch other site", this::watchOtherSite)
@@ -252,6 +289,7 @@ final class NodeReplication {
                                 entries.definition(),
                                 peers.bindService(),
                                 peers.termService(),
+                                ClockRpc.definition(identity.group(), gateway.clock()),
                                 peers.readAheadService()));
         services.addAll(sites.definitions());
         return services;

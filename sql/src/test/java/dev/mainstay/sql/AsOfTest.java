@@ -6,6 +6,7 @@ import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,45 @@ class AsOfTest {
         run("create table t (k int primary key, v text); create index on t (v)");
         run("insert into t values (1, 'a'), (2, 'b'), (3, 'c')");
         return " for system_time as of " + now() + " ";
+    }
+
+    @Test
+    void afterTheClockWasAhead_aTimeIsRefused_untilTheClockHasCaughtUp() {
+        var early = createRows();
+        run("delete from t where k = 1");
+        replica.setClocks(Duration.ofHours(2), Duration.ZERO);
+        run("delete from t where k = 2");
+        replica.setClocks(Duration.ZERO, Duration.ZERO);
+        var spoilt = now();
+        var lsn = ask("select ha.snapshot_lsn()");
+        var read = "select count(*) from t for system_time as of ";
+        assertThat(ask(read + spoilt)).as("before any entry").contains("55000", "has jumped");
+        run("delete from t");
+        for (var ahead : List.of(Duration.ZERO, Duration.ofHours(3))) {
+            replica.setClocks(ahead, Duration.ZERO);
+            run("insert into t values (" + ahead.toHours() + ")");
+            for (var sql :
+                    List.of(
+                            read + spoilt,
+                            "set ha.as_of = " + spoilt,
+                            "call ha.rewind_table('t', timestamptz " + spoilt + ")",
+                            "select ha.erase_history(timestamptz " + spoilt + ")")) {
+                assertThat(ask(sql)).as(sql).contains("55000", "has jumped");
+            }
+            assertThat(ask("select count(*) from t" + early)).isEqualTo("3");
+            assertThat(ask(read + "pg_lsn '" + lsn + "'")).isEqualTo("1");
+        }
+        assertThat(ask(read + "clock_timestamp() + interval '3 h'")).isEqualTo("2");
+    }
+
+    @Test
+    void onANodeWithAWrongClock_aTimeIsRefused_ifItMayBeFromThatClock() {
+        createRows();
+        replica.setClocks(Duration.ofSeconds(10), Duration.ofSeconds(-10));
+        var read = "select count(*) from t for system_time as of clock_timestamp()";
+        run("delete from t where k = 1");
+        assertThat(ask(read)).contains("55000", "this node's clock is wrong");
+        assertThat(ask(read + " + interval '10 s'")).isEqualTo("2");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.EntryClock;
 import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.GroupCommit;
@@ -69,7 +70,7 @@ public final class RatisLog implements ReplicatedLog {
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-    private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers) {
+    private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers, EntryClock clock) {
         this.plan = plan;
         this.self = plan.identity().member();
         this.listener = listener;
@@ -77,7 +78,7 @@ public final class RatisLog implements ReplicatedLog {
         var host = new Host();
         this.lifecycle = new ServerLifecycle(plan);
         this.proposals = new Proposals(lifecycle::current, this::refusing);
-        this.groupCommit = new GroupCommit("proposer", proposals, TestHooks::micros);
+        this.groupCommit = new GroupCommit("proposer", proposals, clock);
         this.rounds =
                 new ReadIndexRounds(
                         new ThisMember(self, lifecycle::current),
@@ -118,18 +119,28 @@ public final class RatisLog implements ReplicatedLog {
             Identity identity,
             StateMachine machine,
             LogListener listener,
-            Peers peers)
+            Peers peers,
+            EntryClock clock)
             throws CannotStartException {
         // Ratis remembers an attempted exit process-wide, and an earlier log's failure must not
         // count for this one.
         ExitUtils.clear();
         return start(
-                new RatisServer.Plan(settings, identity, machine, TestHooks.NONE), listener, peers);
+                new RatisServer.Plan(settings, identity, machine, TestHooks.NONE),
+                listener,
+                peers,
+                clock);
     }
 
     static RatisLog start(RatisServer.Plan plan, LogListener listener, Peers peers)
             throws CannotStartException {
-        var log = new RatisLog(plan, listener, peers);
+        return start(plan, listener, peers, EntryClock.SYSTEM);
+    }
+
+    private static RatisLog start(
+            RatisServer.Plan plan, LogListener listener, Peers peers, EntryClock clock)
+            throws CannotStartException {
+        var log = new RatisLog(plan, listener, peers, clock);
         try {
             log.open();
         } catch (CannotStartException e) {

@@ -4,9 +4,7 @@ import dev.mainstay.consensus.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// The points at which tests inject faults into a member's network and disk.
 ///
@@ -24,11 +22,6 @@ record TestHooks(Map<String, String> properties, RaftPort.NetworkFaults wires, D
 
     static final TestHooks NONE =
             new TestHooks(Map.of(), RaftPort.NetworkFaults.WHOLE, new RealDisk());
-
-    static long micros() {
-        var now = Instant.now();
-        return TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.getNano() / 1_000;
-    }
 
     static final class RealDisk implements Disk {
 

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +67,8 @@ public final class NodeCluster implements Cluster {
             @Nullable ArchiveService archive,
             Supplier<List<HbaRuleRow>> hbaRules,
             Map<String, String> settings,
-            Supplier<String> joinOptions) {}
+            Supplier<String> joinOptions,
+            Function<List<Member>, List<String>> clockProblems) {}
 
     /// @param transport reaches every member, this one included
     public NodeCluster(
@@ -159,6 +161,14 @@ public final class NodeCluster implements Cluster {
     public @Nullable Upstream upstream() {
         var pulled = gateway.pullStatus();
         return pulled == null ? null : new Upstream(pulled.upstreamAddress(), pulled.isStreaming());
+    }
+
+    @Override
+    public List<String> clockProblems(List<String> members) {
+        return local.clockProblems.apply(
+                gateway.membership().members().stream()
+                        .filter(member -> members.contains(member.id().name()))
+                        .toList());
     }
 
     @Override

@@ -45,9 +45,7 @@ record NodeStatuses(Gateway gateway, PositionHistory past) {
 
     private @Nullable Long lagMicros(long index) {
         var since = past.missingSince(index);
-        return since == null
-                ? null
-                : (Long) Math.max(0, System.currentTimeMillis() * 1_000 - since);
+        return since == null ? null : (Long) Math.max(0, gateway.clock().micros() - since);
     }
 
     private ReplicationProgress intake(LocalProgress progress) {

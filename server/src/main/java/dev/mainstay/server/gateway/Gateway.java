@@ -128,6 +128,11 @@ public interface Gateway {
 
     Members members();
 
+    /// Returns the cluster's time, by which commits are stamped.
+    default ClusterClock clock() {
+        return ClusterClock.ofSystem(() -> 0);
+    }
+
     /// Returns whether this node refuses writes because its disk is nearly full.
     boolean isDiskFull();
 

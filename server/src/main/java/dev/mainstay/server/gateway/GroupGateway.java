@@ -85,6 +85,8 @@ public final class GroupGateway implements Gateway {
     private final Leadership leadership = new Leadership();
     private final TxnIds ids = new TxnIds();
     private final LeaseClock clock = new LeaseClock();
+    private final ClusterClock clusterClock =
+            ClusterClock.ofSystem(() -> store().position().micros());
     private final WriteFence fence = new WriteFence(this::store);
     private final StartupBacklog backlog = new StartupBacklog(System::nanoTime);
     private final GatewayScheduler scheduler;
@@ -224,7 +226,7 @@ public final class GroupGateway implements Gateway {
     }
 
     private void enforceRetention(Retention retention) {
-        retention.enforce(leadership.isLeading(), System.currentTimeMillis() * 1_000);
+        retention.enforce(leadership.isLeading(), clusterClock.micros());
     }
 
     private void writeQuietly(Command command) {
@@ -333,6 +335,11 @@ public final class GroupGateway implements Gateway {
     /// Records that this node has everything that was committed before `nanos`.
     public void markProven(long nanos) {
         parts().freshness.markProven(nanos);
+    }
+
+    @Override
+    public ClusterClock clock() {
+        return clusterClock;
     }
 
     public WriteFence fence() {

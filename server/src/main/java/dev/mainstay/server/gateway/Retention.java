@@ -61,6 +61,7 @@ final class Retention {
     private final SeenRevisions history;
     private final SeenRevisions outcomes;
     private final BoundedClock clock = new BoundedClock(System::nanoTime);
+    private final long firstMicros;
     private final Supplier<Store> store;
     private final BooleanSupplier isDiskFull;
     private final BooleanSupplier isAnyDiskFull;
@@ -95,6 +96,7 @@ final class Retention {
         this.history = new SeenRevisions(micros(limits.history()) / STEPS, System::nanoTime);
         this.outcomes = new SeenRevisions(micros(limits.outcome()) / STEPS, System::nanoTime);
         this.store = store;
+        this.firstMicros = firstMicros;
         this.ids = ids;
         this.write = write;
         var _ = clock.now(0, firstMicros);
@@ -236,9 +238,21 @@ final class Retention {
     /// Returns the newest revision that is older than `micros`. It uses both the leaders' commit
     /// times and this process's own clock: a leader whose clock was ahead must not keep all later
     /// history, and one whose clock was behind must not make everything look old.
-    private static long revisionBefore(Store now, long nowMicros, long micros, SeenRevisions seen) {
-        long old = Math.max(now.revisionAt(nowMicros - micros), seen.before(micros));
+    private long revisionBefore(Store now, long nowMicros, long micros, SeenRevisions seen) {
+        long old = Math.max(revisionByCommitTime(now, nowMicros, micros), seen.before(micros));
         return Math.min(old, seen.firstWithin(micros));
+    }
+
+    /// Returns the newest revision that is older than `age` by its commit time. A longer gap in the
+    /// commit times before this process started does not count, since a clock that has jumped ahead
+    /// leaves such a gap too.
+    private long revisionByCommitTime(Store now, long nowMicros, long age) {
+        long revision = now.revisionAt(nowMicros - age);
+        try (var view = now.openReadView()) {
+            long start = view.history().microsOf(revision);
+            long gap = Math.min(view.history().microsOf(revision + 1), firstMicros) - start;
+            return gap > age ? now.revisionAt(nowMicros - age - gap) : revision;
+        }
     }
 
     private void raiseOutcomes(Store now, ReadView view, long nowMicros) {

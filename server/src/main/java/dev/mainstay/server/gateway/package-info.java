@@ -9,6 +9,7 @@
 /// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate],
 ///   [MemberReports], [CascadingReplicas], [Downstream], [StandbyAddresses].
 /// - Old data: [Retention], [FullDiskPoll], [HistoryLimits], [SeenRevisions], [BoundedClock].
+/// - The cluster's time: [ClusterClock], [ClockComparison].
 /// - Wiring: [GroupListener], [Leadership], [GatewayScheduler], [PeerCalls].
 ///
 /// Threads: any thread may call, nothing blocks unless it says so, and callbacks run on the event

@@ -9,6 +9,7 @@ import dev.mainstay.server.cluster.LogStatistics;
 import dev.mainstay.server.cluster.MemberPoll;
 import dev.mainstay.server.cluster.NodeCluster;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.ClockComparison;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.job.Jobs;
@@ -101,6 +102,7 @@ public final class SqlServer implements AutoCloseable {
             Runnable renew,
             BooleanSupplier isCopying,
             Supplier<Map<String, Double>> gauges,
+            ClockComparison clocks,
             Archiver archiver,
             Jobs jobs) {}
 
@@ -169,7 +171,8 @@ public final class SqlServer implements AutoCloseable {
                 dependencies.archiver.service(),
                 () -> HbaFileRules.of(rules),
                 config.asPostgresSettings(),
-                () -> ConfiguredTls.joinOptions(config));
+                () -> ConfiguredTls.joinOptions(config),
+                dependencies.clocks::problems);
     }
 
     private static MemberPoll.Transport transport(Identity identity, Dependencies dependencies) {

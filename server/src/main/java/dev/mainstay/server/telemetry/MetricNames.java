@@ -56,6 +56,16 @@ final class MetricNames {
                             "archive.last_verified_timestamp_seconds",
                             "Time of the archive's last successful verification; 0 if there was"
                                     + " none."),
+                    scaled(
+                            "clock.skew_micros",
+                            "clock_skew_seconds",
+                            1e-6,
+                            "How far this member's clock is ahead of the cluster's time."),
+                    scaled(
+                            "clock.commits_ahead_micros",
+                            "commit_time_ahead_seconds",
+                            1e-6,
+                            "How far the last commit time is ahead of the cluster's time."),
                     gauge("gateway.has_leader", "has_leader", "1 if this member knows a leader."),
                     scaled(
                             "gateway.staleness_millis",

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,31 @@ class RetentionTest {
             proposed.clear();
             retention.enforce(true, NOW_MICROS);
             assertThat(proposed).as("when idle").noneMatch(Command.PutSetting.class::isInstance);
+        }
+    }
+
+    @Test
+    void aStartWithAClockThatIsAYearAhead_expiresNothing() {
+        try (var small =
+                MvccStore.open(new MemoryByteStore(), new ChangeFeed(1), StoreSettings.DEFAULT)) {
+            for (int i = 0; i < 5; i++) {
+                write(small, new Write.Put(Keyspace.kv(new byte[] {'k'}), new byte[1]));
+            }
+            long ahead = NOW_MICROS + TimeUnit.DAYS.toMicros(365);
+            var _ = small.apply(small.position().index() + 1, 1, ahead, List.of(), _ -> false);
+            var kept = new GroupGateway.RetentionLimits(DAY, 0, DAY, 1_000_000);
+            new Retention(
+                            kept,
+                            () -> small,
+                            ahead,
+                            () -> false,
+                            () -> false,
+                            IDS,
+                            command -> apply(small, command))
+                    .enforce(true, ahead);
+            try (var view = small.openReadView()) {
+                assertThat(Math.max(view.kvFloor(), HistoryHorizon.of(view, 1))).isLessThan(2);
+            }
         }
     }
 

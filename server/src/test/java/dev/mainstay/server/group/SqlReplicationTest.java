@@ -355,7 +355,7 @@ class SqlReplicationTest {
     private static NodeCluster cluster(LiveMember member) {
         return new NodeCluster(
                 member.gateway(),
-                new NodeCluster.LocalNode(null, List::of, Map.of(), () -> ""),
+                new NodeCluster.LocalNode(null, List::of, Map.of(), () -> "", _ -> List.of()),
                 (other, request) ->
                         other.id().equals(member.id())
                                 ? member.remoteSessions().answerLocally(request.encode())

@@ -48,7 +48,8 @@ final class HistoryEraser {
         long revision;
         try (var view = store.open(Recency.STRICT)) {
             var before = request.before();
-            revision = before == null ? view.position().revision() : before.keptRevision(view);
+            revision =
+                    before == null ? view.position().revision() : before.keptRevision(view, store);
         }
         var passed = awaitSlots(revision, request.patience());
         if (!passed.isEmpty() && !request.isForced()) {

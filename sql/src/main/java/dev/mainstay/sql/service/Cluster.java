@@ -63,6 +63,11 @@ public interface Cluster {
         return null;
     }
 
+    /// Describes the wrong clocks among some members, and commit times that are ahead of the clock.
+    default List<String> clockProblems(List<String> members) {
+        return List.of();
+    }
+
     default Site site() {
         return Site.PRIMARY;
     }

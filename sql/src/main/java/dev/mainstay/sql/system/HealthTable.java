@@ -32,6 +32,7 @@ final class HealthTable {
         problems.addAll(request.env().session().slots().problems());
         var up = all.stream().filter(Node::isUp).map(Node::name).toList();
         problems.addAll(request.env().session().serverRows().jobProblems(up));
+        problems.addAll(cluster.clockProblems(up));
         if (cluster.site() != Cluster.Site.STANDBY && lacksStandbys(request, all)) {
             problems.add("commits wait for the members in synchronous_standby_names");
         }

@@ -34,11 +34,11 @@ public final class PastState implements AutoCloseable {
     public static long revisionAt(PointInTime point, ReplicatedStore store, int database) {
         try (var view = store.open()) {
             if (point.isReachedBy(view.position())) {
-                return point.revision(view, database);
+                return point.revision(view, store, database);
             }
         }
         try (var view = store.open(Recency.STRICT)) {
-            return point.revision(view, database);
+            return point.revision(view, store, database);
         }
     }
 

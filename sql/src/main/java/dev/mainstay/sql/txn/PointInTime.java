@@ -3,9 +3,12 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.support.LsnText;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -29,14 +32,15 @@ public record PointInTime(boolean isLsn, long value, String text) {
                 : value <= position.micros();
     }
 
-    /// Returns the revision that was the newest at this point. Throws 22023 for the future, and
-    /// 72000 for a point before the history begins.
+    /// Returns the revision that was the newest at this point. Throws 22023 for the future, 72000
+    /// for a point before the history begins, and 55000 for a time that a wrong clock makes
+    /// ambiguous.
     ///
     /// @param view a state that has reached the point, or else the cluster's newest state
-    long revision(ReadView view, int database) {
+    long revision(ReadView view, ReplicatedStore store, int database) {
         var history = view.history();
         long horizon = Math.max(1, HistoryHorizon.of(view, database));
-        long revision = keptRevision(view);
+        long revision = keptRevision(view, store);
         if (revision < horizon || value < (isLsn ? history.begin() : history.microsOf(horizon))) {
             throw tooOld(text, view, database);
         }
@@ -44,21 +48,55 @@ public record PointInTime(boolean isLsn, long value, String text) {
     }
 
     /// Like [#revision], but returns the history floor for an earlier point.
-    public long keptRevision(ReadView view) {
-        if (!isReachedBy(view.position())
-                && (isLsn || value > ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))) {
+    public long keptRevision(ReadView view, ReplicatedStore store) {
+        long now = store.clusterMicros();
+        if (!isReachedBy(view.position()) && (isLsn || value > now)) {
             throw SqlErrors.invalidParameter(
                     "cannot read as of " + text + ", which is in the future");
         }
         var history = view.history();
-        return isLsn
-                ? history.revisionAt(Math.max(value, history.begin()))
-                : history.revisionAtTime(value, Math.max(1, view.historyFloor()));
+        if (isLsn) {
+            return history.revisionAt(Math.max(value, history.begin()));
+        }
+        long lowest = Math.max(1, view.historyFloor());
+        var unreliable = history.unreliableAt(value, now);
+        if (unreliable != null) {
+            long before = history.lsnOf(history.revisionAtTime(unreliable.from(), lowest));
+            throw SqlErrors.wrongState(
+                            "cannot read as of "
+                                    + text
+                                    + ", because the cluster's clock has jumped")
+                    .withDetail(
+                            "The commit times %s are not reliable."
+                                    .formatted(unreliable.describe(PointInTime::timeText)))
+                    .withHint(
+                            "Give an LSN instead. ha.changes lists the commits after %s."
+                                    .formatted(LsnText.of(before)));
+        }
+        long revision = history.revisionAtTime(value, lowest);
+        // A time that was taken from now() on this node means another moment of the cluster's.
+        long skew = store.clockSkewMicros();
+        if (Math.abs(skew) > ClockJumps.TOLERANCE_MICROS
+                && value <= now + skew
+                && value >= history.microsOf(lowest) + skew
+                && history.revisionAtTime(value - skew, lowest) != revision) {
+            throw SqlErrors.wrongState(
+                            "cannot read as of " + text + ", because this node's clock is wrong")
+                    .withDetail(
+                            "This node's clock shows %s, and the cluster's %s."
+                                    .formatted(timeText(now + skew), timeText(now)))
+                    .withHint("Give an LSN instead, or connect to another member.");
+        }
+        return revision;
+    }
+
+    private static String timeText(long micros) {
+        return TIME.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
     }
 
     static SqlException tooOld(String point, ReadView view, int database) {
         long horizon = Math.max(1, HistoryHorizon.of(view, database));
-        var oldest = Instant.EPOCH.plus(view.history().microsOf(horizon), ChronoUnit.MICROS);
+
         var cause =
                 horizon == HistoryHorizon.erased(view, database)
                         ? "The earlier history was erased with ha.erase_history()."
@@ -66,7 +104,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
         return new SqlException(
                         SqlState.SNAPSHOT_TOO_OLD,
                         "cannot read as of %s, because the history begins at %s"
-                                .formatted(point, TIME.format(oldest)))
+                                .formatted(point, timeText(view.history().microsOf(horizon))))
                 .withHint(cause + " An older state needs a restore.");
     }
 }

@@ -36,6 +36,7 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -95,6 +96,11 @@ public final class MemoryReplica implements ReplicatedStore {
     private volatile @Nullable SharedView lagging;
 
     private volatile boolean isDeposed;
+
+    /// How far the cluster's time is ahead of this machine's clock. Volatile: set by tests.
+    private volatile long clockAheadMicros;
+
+    private volatile long clockSkewMicros;
 
     /// Volatile: set by tests.
     private volatile Runnable afterPart = () -> {};
@@ -573,11 +579,26 @@ public final class MemoryReplica implements ReplicatedStore {
         };
     }
 
+    public void setClocks(Duration clusterAhead, Duration nodeSkew) {
+        clockAheadMicros = clusterAhead.toNanos() / 1_000;
+        clockSkewMicros = nodeSkew.toNanos() / 1_000;
+    }
+
+    @Override
+    public long clusterMicros() {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()) + clockAheadMicros;
+    }
+
+    @Override
+    public long clockSkewMicros() {
+        return clockSkewMicros;
+    }
+
     private Verdict apply(Command command) {
         synchronized (store) {
             var encoded = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
             long index = store.position().index() + 1;
-            long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+            long micros = clusterMicros();
             return store.apply(index, terms.get(), micros, encoded, _ -> true).getFirst().verdict();
         }
     }

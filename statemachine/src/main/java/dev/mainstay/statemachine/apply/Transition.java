@@ -33,13 +33,16 @@ import dev.mainstay.statemachine.command.Verdict.Postponed;
 import dev.mainstay.statemachine.command.Verdict.Started;
 import dev.mainstay.statemachine.command.Verdict.Voided;
 import dev.mainstay.statemachine.command.VerdictCodec;
+import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.IntentOverlay;
 import dev.mainstay.statemachine.mvcc.IntentSet;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,6 +76,11 @@ public final class Transition {
     /// The transactions whose intents are visible and unfolded in the stored state.
     private List<IntentSet> committed = List.of();
 
+    /// The stored jumps, and those after the entry being applied.
+    private ClockJumps jumps;
+
+    private ClockJumps draftedJumps;
+
     /// `rows` must always show the newest state.
     public Transition(ByteReader rows) {
         this.rows = new AscendingReads(rows);
@@ -83,6 +91,8 @@ public final class Transition {
         staged = new StagedParts(rows);
         commits = new Commits(recent, staged);
         fence = new Fence(new StateReader(rows));
+        jumps = ClockJumps.read(rows);
+        draftedJumps = jumps;
     }
 
     /// The transactions whose clients wait on this member, and the budget for all their answers.
@@ -112,6 +122,10 @@ public final class Transition {
         var entry = decode(commands);
         if (fence.blocks(entry, before)) {
             return Fence.skip(entry, before, header);
+        }
+        draftedJumps = jumps.after(before.position().micros(), header.leaderMicros);
+        if (!draftedJumps.equals(jumps)) {
+            batch.put(ColumnFamily.META, MetaRows.clockJumps(), draftedJumps.encode());
         }
         committed = before.large().committed();
         var intents = new IntentDrafts(rows, before.large(), batch);
@@ -206,6 +220,7 @@ public final class Transition {
     /// Updates the caches after the batch was written.
     public void settle(AppliedEntry applied) {
         recent.add(applied.revised(), applied.metadata().recentBound());
+        jumps = draftedJumps;
         versions.settle();
         if (applied.commitsIntents()) {
             versions.clear();
@@ -218,6 +233,7 @@ public final class Transition {
 
     /// Drops the pending cache updates, because the batch was not written.
     public void discard() {
+        draftedJumps = jumps;
         versions.discard();
         outcomes.discard();
     }

@@ -98,6 +98,42 @@ public final class History {
         return low;
     }
 
+    public ClockJumps clockJumps() {
+        return ClockJumps.read(reader.rows());
+    }
+
+    /// Returns the interval around a time in which [#revisionAtTime] cannot be trusted, or null.
+    ///
+    /// @param nowMicros the cluster's clock, which may have been set back since the last entry
+    public ClockJumps.@Nullable Interval unreliableAt(long micros, long nowMicros) {
+        long last = metadata.position().micros();
+        var jumps = nowMicros < last ? clockJumps().after(last, nowMicros) : clockJumps();
+        return jumps.unreliableAt(micros, new KeptTimes());
+    }
+
+    /// The commit times of the revisions from the history floor on.
+    private final class KeptTimes implements ClockJumps.CommitTimes {
+        private final long lowest = Math.max(1, metadata.floors().history());
+
+        @Override
+        public long floor(long micros) {
+            long found = microsOf(revisionAtTime(micros, lowest));
+            return found <= micros ? found : Long.MIN_VALUE;
+        }
+
+        @Override
+        public long higher(long micros) {
+            long revision = revisionAtTime(micros, lowest);
+            long found = microsOf(revision);
+            if (found > micros) {
+                return found;
+            }
+            return revision < metadata.position().revision()
+                    ? microsOf(revision + 1)
+                    : Long.MAX_VALUE;
+        }
+    }
+
     /// Like [ReadView#record], as of a revision that is at least the history floor.
     public byte @Nullable [] record(byte[] key, long revision) {
         return reader.record(Key.wrap(key), revision);

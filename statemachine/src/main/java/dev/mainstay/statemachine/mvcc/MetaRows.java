@@ -12,6 +12,7 @@ public final class MetaRows {
     private static final byte SETTING = 's';
     private static final byte MEGABYTE = 'm';
     private static final byte COLLECTED_INTENTS = 'g';
+    private static final byte CLOCK_JUMPS = 'j';
 
     private MetaRows() {}
 
@@ -23,6 +24,11 @@ public final class MetaRows {
     /// collection has deleted.
     static byte[] collectedIntents() {
         return new byte[] {COLLECTED_INTENTS};
+    }
+
+    /// Returns the key of the [ClockJumps].
+    public static byte[] clockJumps() {
+        return new byte[] {CLOCK_JUMPS};
     }
 
     public static byte[] setting(String name) {

@@ -141,6 +141,13 @@ public final class Lineage {
         return Objects.requireNonNull(backups.get(backup));
     }
 
+    /// Returns all segments in the order of their ends, whatever gaps lie between them.
+    public List<StoredSegment> segments() {
+        return segments.values().stream()
+                .sorted(Comparator.comparingLong(segment -> segment.end().index()))
+                .toList();
+    }
+
     /// Returns the segments that continue the log after `index` without a gap, in order.
     public List<StoredSegment> chainAfter(long index) {
         return listing().chainAfter(index).stream()

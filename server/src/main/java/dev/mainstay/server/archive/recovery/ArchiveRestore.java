@@ -41,6 +41,7 @@ public final class ArchiveRestore implements InitialState {
             throws IOException {
         var restore = new ArchiveRestore(plan, progress);
         restore.checkFiles();
+        new TimeTargetCheck(plan, progress).runWithoutReplay();
         return restore;
     }
 
@@ -77,6 +78,7 @@ public final class ArchiveRestore implements InitialState {
     @Override
     public void writeTo(Path image) throws IOException {
         timeline.download(manifest, image, progress.begin("fetching the base backup", backupBytes));
+        var timeCheck = new TimeTargetCheck(plan, progress);
         StateDigest reached;
         try {
             try (var replay = new LogReplay(image)) {
@@ -87,11 +89,14 @@ public final class ArchiveRestore implements InitialState {
                 replay.replay(
                         plan.segments(),
                         plan.target(),
-                        progress.begin("replaying the log", logBytes));
+                        progress.begin("replaying the log", logBytes),
+                        timeCheck::readRest);
                 progress.say(replay.describeSpeed(System.nanoTime() - begin));
             }
-            try (var store = StateImage.openReadOnly(image)) {
+            try (var store = StateImage.openReadOnly(image);
+                    var view = store.openReadView()) {
                 reached = StateDigest.of(store);
+                timeCheck.run(reached.point(), view.history().clockJumps());
             }
         } catch (StorageFailure e) {
             throw new IOException("cannot restore into " + image + ": " + e.getMessage(), e);

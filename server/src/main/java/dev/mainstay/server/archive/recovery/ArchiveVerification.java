@@ -175,7 +175,8 @@ public final class ArchiveVerification {
                     RecoveryTarget.ofIndex(window.newest().index()),
                     progress.begin(
                             "replaying the log",
-                            bytes(segments.stream().map(StoredSegment::file).toList())));
+                            bytes(segments.stream().map(StoredSegment::file).toList())),
+                    LogReplay.Remainder.IGNORED);
             progress.say(replay.describeSpeed(System.nanoTime() - begin));
             if (!segments.isEmpty()) {
                 replay.checkContent(segments.getLast().url());

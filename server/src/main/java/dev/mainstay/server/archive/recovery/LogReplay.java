@@ -3,6 +3,7 @@ package dev.mainstay.server.archive.recovery;
 import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.Entry;
 import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.SegmentContent;
 import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.folder.StoredSegment;
 import dev.mainstay.server.archive.store.DamagedFileException;
@@ -41,6 +42,14 @@ final class LogReplay implements AutoCloseable {
 
     private record Expected(StateDigest digest, String url) {}
 
+    /// Receives the entries after the target, in the segment where the replay ends.
+    interface Remainder {
+        Remainder IGNORED = (_, _, _) -> {};
+
+        void read(StoredSegment segment, CommittedEntry next, SegmentContent rest)
+                throws IOException;
+    }
+
     LogReplay(Path image) {
         bytes = RocksByteStore.open(image, SETTINGS);
         try {
@@ -78,7 +87,11 @@ final class LogReplay implements AutoCloseable {
     }
 
     /// Applies the segments' entries up to a target. Only [#close] may follow a target LSN.
-    void replay(List<StoredSegment> segments, RecoveryTarget target, TransferMonitor monitor)
+    void replay(
+            List<StoredSegment> segments,
+            RecoveryTarget target,
+            TransferMonitor monitor,
+            Remainder remainder)
             throws IOException {
         for (var segment : segments) {
             try (var content = segment.read(monitor)) {
@@ -89,6 +102,7 @@ final class LogReplay implements AutoCloseable {
                 while (store.position().index() < segment.end().index()) {
                     var entry = Objects.requireNonNull(content.nextAfter(store.position().index()));
                     if (endsHere && stopsBefore(entry, target)) {
+                        remainder.read(segment, entry, content);
                         return;
                     }
                     apply(entry);

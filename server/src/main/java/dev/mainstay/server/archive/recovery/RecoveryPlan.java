@@ -21,12 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// @param timeline the timeline that holds the base backup. Later segments may be in its
 ///   descendants
 /// @param target a time, an LSN or an index
+/// @param lineages those that have the target's state, and may tell of a wrong clock after it
 public record RecoveryPlan(
         ArchiveFolder timeline,
         BaseBackup backup,
         List<StoredSegment> segments,
-        RecoveryTarget target) {
+        RecoveryTarget target,
+        List<Lineage> lineages) {
+
     public RecoveryPlan {
+        lineages = List.copyOf(lineages);
         segments = List.copyOf(segments);
     }
 
@@ -58,7 +62,7 @@ public record RecoveryPlan(
                     "takes the timeline %s; --timeline can name another: %s"
                             .formatted(name, String.join(", ", others)));
         }
-        return within(chosen.lineage(), chosen.target(), progress);
+        return within(chosen, progress);
     }
 
     /// Throws if the key is wrong, with which a restore point would only seem to be missing.
@@ -70,8 +74,10 @@ public record RecoveryPlan(
         }
     }
 
-    private static RecoveryPlan within(
-            Lineage lineage, RecoveryTarget target, RecoveryProgress progress) throws IOException {
+    private static RecoveryPlan within(TimelineChoice.Chosen chosen, RecoveryProgress progress)
+            throws IOException {
+        var lineage = chosen.lineage();
+        var target = chosen.target();
         var usual = Objects.requireNonNull(lastBackupBefore(lineage.listing(), target));
         // Without a whole base backup, the check of the plan names the file that is missing.
         var backup =
@@ -90,7 +96,8 @@ public record RecoveryPlan(
             segments.add(segment);
             reached = segment.end();
         }
-        return new RecoveryPlan(lineage.folderOf(backup), backup, segments, target);
+        return new RecoveryPlan(
+                lineage.folderOf(backup), backup, segments, target, chosen.sharing());
     }
 
     private static @Nullable BaseBackup lastBackupBefore(

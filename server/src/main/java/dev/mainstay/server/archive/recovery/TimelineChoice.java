@@ -23,7 +23,12 @@ record TimelineChoice(
         TimelineTree tree, List<ArchivedTimeline> candidates, RecoveryProgress progress) {
 
     /// @param target a time, an LSN or an index within one of the lineage's windows
-    record Chosen(Lineage lineage, RecoveryTarget target) {}
+    /// @param sharing all lineages that have the target's state
+    record Chosen(Lineage lineage, RecoveryTarget target, List<Lineage> sharing) {
+        Chosen(Lineage lineage, RecoveryTarget target) {
+            this(lineage, target, List.of(lineage));
+        }
+    }
 
     /// A restore point, and the timeline that holds it.
     private record Point(String timeline, long lsn) {}
@@ -109,12 +114,11 @@ record TimelineChoice(
             throw outside(target);
         }
         requireOne(target, owners);
-        for (var lineage : reaching) {
-            if (owners.containsKey(owner(lineage, target).name())) {
-                return new Chosen(lineage, target);
-            }
+        reaching.removeIf(lineage -> !owners.containsKey(owner(lineage, target).name()));
+        if (reaching.isEmpty()) {
+            throw outside(target);
         }
-        throw outside(target);
+        return new Chosen(reaching.getFirst(), target, reaching);
     }
 
     private static ArchivedTimeline owner(Lineage lineage, RecoveryTarget target) {

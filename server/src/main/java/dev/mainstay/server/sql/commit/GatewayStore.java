@@ -66,6 +66,16 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
+    public long clusterMicros() {
+        return gateway.clock().micros();
+    }
+
+    @Override
+    public long clockSkewMicros() {
+        return gateway.clock().skewMicros();
+    }
+
+    @Override
     public ReplayControl replay() {
         return views.replay;
     }

@@ -78,6 +78,12 @@ public interface ReplicatedStore {
         return null;
     }
 
+    /// Returns the cluster's time, by which commits are stamped, in microseconds since 1970.
+    long clusterMicros();
+
+    /// Returns how far this node's clock, which `now()` shows, is ahead of the cluster's time.
+    long clockSkewMicros();
+
     /// Returns the feed of committed changes, in log order.
     Feed feed();
 
