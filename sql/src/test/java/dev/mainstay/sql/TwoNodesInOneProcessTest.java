@@ -38,6 +38,24 @@ class TwoNodesInOneProcessTest {
     }
 
     @Test
+    void aChangeLog_mayUseTheReserve_soThatADeleteRunsOnANearlyFullDisk(@TempDir Path root)
+            throws IOException {
+        var nearlyFull = TempDirectory.open(root, root.toFile().getUsableSpace() / 2 * 3);
+        var transactions = new MemoryReplica().newTransactionManager(nearlyFull, 8 << 20);
+        try (var node = new MemoryServer(transactions);
+                var session = node.connect()) {
+            session.ask("create table t (v text); alter table t replica identity full");
+            for (int i = 0; i < 3; i++) {
+                session.ask("insert into t select repeat('x', 1900) from generate_series(1, 2000)");
+            }
+            session.ask("select pg_create_logical_replication_slot('s', 'pgoutput')");
+
+            assertThat(session.ask("delete from t")).isEqualTo("DELETE 6000\n");
+            assertThat(nearlyFull.filesCreated()).isPositive();
+        }
+    }
+
+    @Test
     void aTransaction_spillsIntoTheDirectoryOfItsOwnNode(@TempDir Path root) throws IOException {
         var first = TempDirectory.open(root.resolve("a"), 0);
         var second = TempDirectory.open(root.resolve("b"), 0);

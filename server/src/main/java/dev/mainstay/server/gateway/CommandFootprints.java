@@ -1,5 +1,6 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
@@ -57,7 +58,8 @@ public final class CommandFootprints {
             case Command.CommitIntents large -> of(adds(large.commit().writes()));
             // Like a delete, a fold copies old versions to the history before it frees anything.
             case Command.FoldIntents _ -> Footprint.DELETES;
-            case Command.GrantLease _, Command.Ingest _ -> Footprint.GROWS;
+            case Command.Ingest run -> of(isData(run.rows().last()));
+            case Command.GrantLease _ -> Footprint.GROWS;
             case Command.RevokeLease _, Command.ExpireLease _ -> Footprint.DELETES;
             case Command.RaiseHistoryFloor _,
                     Command.Compact _,
@@ -92,11 +94,17 @@ public final class CommandFootprints {
             boolean isPut = write instanceof Command.Write.Put;
             if (Keyspace.isName(write.key())) {
                 named += isPut ? 1 : -1;
-            } else if (isPut && write.key().bytes()[0] != Keyspace.CATALOG) {
+            } else if (isPut && isData(write.key())) {
                 return true;
             }
         }
         return named > 0;
+    }
+
+    /// Returns whether writing a key adds data. A change log is history, like the old values that a
+    /// delete leaves. A transaction that adds rows is refused for those rows.
+    private static boolean isData(Key key) {
+        return key.bytes()[0] != Keyspace.CATALOG && !Keyspace.isChangeLogPiece(key.bytes());
     }
 
     private static boolean puts(List<KvOp> steps) {

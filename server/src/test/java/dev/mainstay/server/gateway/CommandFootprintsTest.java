@@ -2,6 +2,8 @@ package dev.mainstay.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
+import dev.mainstay.statemachine.command.IngestRows;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvOp;
@@ -78,6 +80,29 @@ class CommandFootprintsTest {
         var gone = new Command.Write.Delete(Key.copyOf(Keyspace.CATALOG, (byte) 'N', (byte) 2));
         assertThat(CommandFootprints.of(commit(made))).isEqualTo(Footprint.GROWS);
         assertThat(CommandFootprints.of(commit(made, gone))).isEqualTo(Footprint.DELETES);
+    }
+
+    /// Otherwise no large DELETE could run on a full disk while a logical slot exists.
+    @Test
+    void aChangeLog_countsAsADelete_howeverItTravels_butRowsBesideItGrow() {
+        var piece = put(ByteBuffer.allocate(17).put(Keyspace.TABLE).putInt(Keyspace.CHANGE_LOG_STORAGE).array());
+        var row = put(Keyspace.TABLE, (byte) 0, (byte) 0, (byte) 64, (byte) 4, (byte) 1);
+        assertThat(List.of(commit(piece), ingest(piece), intents(piece)))
+                .extracting(CommandFootprints::of)
+                .containsOnly(Footprint.DELETES);
+        assertThat(List.of(commit(piece, row), ingest(row), intents(row)))
+                .extracting(CommandFootprints::of)
+                .containsOnly(Footprint.GROWS);
+    }
+
+    private static Command ingest(Command.Write write) {
+        var rows = new IngestRows.Builder();
+        rows.add(write.key().bytes(), new byte[1]);
+        return new Command.Ingest(ID, 1, KEY, rows.take());
+    }
+
+    private static Command intents(Command.Write write) {
+        return new Command.StageIntents(ID, 1, 1, 0, List.of(new Command.Intent(write.key(), write, null)));
     }
 
     private static Command commit(byte keyspace) {

@@ -19,16 +19,22 @@ public final class TempDirectory implements Supplier<TempFile> {
     private static final long MEASURE_BYTES = 8 << 20;
 
     /// The bytes of all files that are not synced yet.
-    final AtomicLong unsynced = new AtomicLong();
+    final AtomicLong unsynced;
 
     private final AtomicLong unmeasured = new AtomicLong();
-    private final LongAdder files = new LongAdder();
+    private final LongAdder files;
     private final Path path;
     private final long reserveBytes;
 
     private TempDirectory(Path path, long reserveBytes) {
+        this(path, reserveBytes, new AtomicLong(), new LongAdder());
+    }
+
+    private TempDirectory(Path path, long reserveBytes, AtomicLong unsynced, LongAdder files) {
         this.path = path;
         this.reserveBytes = reserveBytes;
+        this.unsynced = unsynced;
+        this.files = files;
     }
 
     /// Creates or empties a directory.
@@ -48,6 +54,11 @@ public final class TempDirectory implements Supplier<TempFile> {
     @Override
     public TempFile get() {
         return new TempFile(this, null);
+    }
+
+    /// Returns this directory for files that may take half of the reserve, as deletes may.
+    public TempDirectory withHalfReserve() {
+        return new TempDirectory(path, reserveBytes / 2, unsynced, files);
     }
 
     /// Returns how many bytes of the disk are free beyond the reserve; negative if it is in use.

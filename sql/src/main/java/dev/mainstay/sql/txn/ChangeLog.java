@@ -152,7 +152,9 @@ public final class ChangeLog {
 
     private SpillMap fullPieces() {
         if (pieces == null) {
-            pieces = new SpillMap(transaction.collectionLimit(), transaction.tempDirectory());
+            // A DELETE has a log too, and is the way out of a nearly full disk.
+            var files = transaction.tempDirectory().withHalfReserve();
+            pieces = new SpillMap(transaction.collectionLimit(), files);
         }
         return pieces;
     }

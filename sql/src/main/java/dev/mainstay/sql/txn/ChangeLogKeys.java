@@ -9,9 +9,6 @@ import java.nio.ByteBuffer;
 /// The keys of [ChangeLog]s, and of the switches that make a database's writers keep one. Part of
 /// the disk format.
 public final class ChangeLogKeys {
-    /// The keys of all pieces begin with this storage number, which no relation has.
-    private static final int STORAGE = 4;
-
     /// The switches of all databases.
     public static final KeyRange SWITCHES =
             new KeyRange(
@@ -49,13 +46,9 @@ public final class ChangeLogKeys {
     static byte[] piece(long log, int number) {
         return ByteBuffer.allocate(17)
                 .put(Keyspace.TABLE)
-                .putInt(STORAGE)
+                .putInt(Keyspace.CHANGE_LOG_STORAGE)
                 .putLong(log)
                 .putInt(number)
                 .array();
-    }
-
-    static boolean isPiece(byte[] key) {
-        return key[0] == Keyspace.TABLE && ByteBuffer.wrap(key).getInt(1) == STORAGE;
     }
 }

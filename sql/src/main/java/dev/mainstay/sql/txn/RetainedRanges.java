@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
@@ -74,7 +75,7 @@ public final class RetainedRanges {
                 range ->
                         range.revision <= floor
                                 || (range.revision <= logFloor
-                                        && ChangeLogKeys.isPiece(DeadRanges.from(range.marker)));
+                                        && Keyspace.isChangeLogPiece(DeadRanges.from(range.marker)));
         long begun = System.nanoTime();
         var released = new ArrayList<Range>();
         for (var range : survey(isUnneeded, bytesMax)) {

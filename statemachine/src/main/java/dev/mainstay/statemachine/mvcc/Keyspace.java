@@ -1,5 +1,6 @@
 package dev.mainstay.statemachine.mvcc;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// The first byte of every stored key, which names the subsystem that owns the key. Part of the
@@ -17,6 +18,9 @@ public final class Keyspace {
 
     /// Rows and index entries of SQL tables.
     public static final byte TABLE = 't';
+
+    /// The storage number of the pieces of long change logs, which no relation has.
+    public static final int CHANGE_LOG_STORAGE = 4;
 
     /// Written with each change of the catalog.
     public static final Key CATALOG_EPOCH = Key.copyOf(CATALOG, CatalogPrefix.EPOCH);
@@ -79,6 +83,13 @@ public final class Keyspace {
         return stored.length() > 1
                 && stored.bytes()[0] == CATALOG
                 && stored.bytes()[1] == CatalogPrefix.NAME;
+    }
+
+    /// Returns whether the key is that of a piece of a long change log.
+    public static boolean isChangeLogPiece(byte[] stored) {
+        return stored.length > Integer.BYTES
+                && stored[0] == TABLE
+                && ByteBuffer.wrap(stored).getInt(1) == CHANGE_LOG_STORAGE;
     }
 
     /// Whether any KV key can lie in `range`.
