@@ -76,16 +76,13 @@ public final class SubscriptionLauncher implements AutoCloseable {
     }
 
     private int countFailing(List<Subscription> all) {
-        var reader = transactions.begin(Isolation.READ_COMMITTED, true, 0);
-        try {
-            reader.beginStatement(false);
+        try (var internal = transactions.beginInternal()) {
+var reader = internal.transaction();
             return (int)
                     all.stream()
                             .filter(one ->
                                     new SubscriptionStore(reader, one.oid()).errors().isFailing())
                             .count();
-        } finally {
-            transactions.rollback(reader);
         }
     }
 

@@ -67,18 +67,16 @@ public final class ChangeLogSwitch {
         if (!store.allows(Feature.CHANGE_LOGS)) {
             return creation.get();
         }
-        var holder = transactions.begin(Isolation.READ_COMMITTED, false, 0);
-        try {
+        try (var internal = transactions.beginInternal()) {
+var holder = internal.transaction();
             var key = ChangeLogKeys.required(waiter.databaseOid()).bytes();
-            holder.beginStatement(false);
+            
             holder.keyLocks().lock(key, RowLockMode.KEY_SHARE, LockWait.BLOCK);
             switchOn(waiter);
             T created = creation.get();
             // Otherwise the leader may have switched the logs off meanwhile.
             holder.locks().checkAtEnd();
             return created;
-        } finally {
-            transactions.rollback(holder);
         }
     }
 
@@ -148,9 +146,8 @@ public final class ChangeLogSwitch {
 
     private void switchOff(int database) {
         var required = ChangeLogKeys.required(database).bytes();
-        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
-        try {
-            transaction.beginStatement(false);
+        try (var internal = transactions.beginInternal()) {
+var transaction = internal.transaction();
             if (transaction.keyLocks().lock(required, RowLockMode.UPDATE, LockWait.NEVER)) {
                 transaction.beginStatement(true);
                 if (!decodedDatabases(transaction.snapshots().view()).contains(database)) {
@@ -159,26 +156,17 @@ public final class ChangeLogSwitch {
                     transaction.delete(ChangeLogKeys.head(database).bytes());
                 }
             }
-        } catch (RuntimeException e) {
-            transactions.rollback(transaction);
-            throw e;
-        }
-        transactions.commit(transaction);
+        internal.commit();
+}
     }
 
     private void trySwitchOn(int database) {
-        var session = transactions.newSession(0, database);
-        var waiter =
-                transactions.begin(Isolation.READ_COMMITTED, true, UPKEEP_WAIT_MILLIS, session);
-        try {
-            waiter.beginStatement(false);
-            switchOn(waiter);
-        } catch (SqlException e) {
+        try (var waiter = transactions.beginInternal(database, UPKEEP_WAIT_MILLIS)) {
+switchOn(waiter.transaction());
+} catch (SqlException e) {
             if (e.state() != SqlState.LOCK_NOT_AVAILABLE) {
                 throw e;
             }
-        } finally {
-            transactions.rollback(waiter);
         }
     }
 }

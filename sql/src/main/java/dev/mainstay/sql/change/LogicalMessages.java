@@ -23,21 +23,17 @@ public final class LogicalMessages {
     /// Commits a message by itself, and returns its LSN.
     public static long commit(
             TransactionManager transactions, int database, ChangeRecord.Message message) {
-        var session = transactions.newSession(0, database);
-        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0, session);
         long before;
-        try {
-            transaction.beginStatement(false);
-            before = add(transaction, message);
-        } catch (RuntimeException e) {
-            transactions.rollback(transaction);
-            throw e;
+        long id;
+        try (var internal = transactions.beginInternal(database, 0)) {
+            before = add(internal.transaction(), message);
+            internal.commit();
+            id = internal.transaction().number();
         }
-        transactions.commit(transaction);
         try (var view = transactions.store().open();
                 var commits = view.history().after(before)) {
             for (var one = commits.nextPart(); one != null; one = commits.nextPart()) {
-                if (one.id().high() == 0 && one.id().low() == transaction.number()) {
+                if (one.id().high() == 0 && one.id().low() == id) {
                     return one.lsn();
                 }
             }

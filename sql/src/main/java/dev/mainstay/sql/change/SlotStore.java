@@ -1,5 +1,6 @@
 package dev.mainstay.sql.change;
 
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -241,21 +242,16 @@ public final class SlotStore {
     /// Runs a change in a transaction of its own, on the newest state and serialized with other
     /// slot changes.
     private <T> T change(BiFunction<Transaction, ReadView, T> work) {
-        var transaction = transactions.begin(Isolation.READ_COMMITTED, false, LOCK_MILLIS);
-        T answer;
-        try {
-            transaction.beginStatement(false);
+        try (var internal = transactions.beginInternal(DatabaseKeys.FIRST, LOCK_MILLIS)) {
+var transaction = internal.transaction();
             transaction.keyLocks().lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.beginStatement(true);
             if (!transactions.store().allows(Feature.LOCK_TERMS)) {
                 transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
             }
-            answer = work.apply(transaction, transaction.snapshots().view());
-        } catch (RuntimeException e) {
-            transactions.rollback(transaction);
-            throw e;
-        }
-        transactions.commit(transaction);
-        return answer;
+            T answer = work.apply(transaction, transaction.snapshots().view());
+internal.commit();
+return answer;
+}
     }
 }

@@ -142,15 +142,9 @@ public final class AutoAnalyze {
     }
 
     private void analyze(int databaseOid, int oid) {
-        var transaction =
-                transactions.begin(
-                        Isolation.READ_COMMITTED,
-                        false,
-                        0,
-                        transactions.newSession(0, databaseOid));
-        try {
-            transaction.beginStatement(false);
-            var session = new SessionCatalog(catalogs);
+        try (var internal = transactions.beginInternal(databaseOid, 0)) {
+var transaction = internal.transaction();
+var session = new SessionCatalog(catalogs);
             var catalog = session.snapshot(transaction);
             var table = catalog.relation(oid);
             if (table != null) {
@@ -167,10 +161,7 @@ public final class AutoAnalyze {
                 new CatalogEditor(transactions, transaction, session, catalog)
                         .put(statistics.after(catalog.statistics(oid), table.storage(), true));
             }
-        } catch (RuntimeException | Error e) {
-            transactions.rollback(transaction);
-            throw e;
-        }
-        transactions.commit(transaction);
+        internal.commit();
+}
     }
 }

@@ -145,10 +145,8 @@ final class SequenceStore {
     /// Moves the stored position, in a transaction of its own.
     private void write(SequenceDefinition target, Block block, Function<Position, Position> move) {
         while (true) {
-            var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 0);
-            boolean isOver = false;
-            try {
-                transaction.beginStatement(false);
+            try (var internal = transactions.beginInternal()) {
+var transaction = internal.transaction();
                 var key = key(target);
                 var stored = transaction.getNewest(key);
                 var next = move.apply(position(target, block, stored));
@@ -159,18 +157,13 @@ final class SequenceStore {
                     transaction.readSet().expectRevision(key, stored.revision());
                 }
                 transaction.put(key, encode(next, stamp));
-                isOver = true;
-                transactions.commit(transaction);
+                internal.commit();
                 block.stamp = stamp;
                 return;
             } catch (SqlException e) {
                 if (e.state() != SqlState.T_R_SERIALIZATION_FAILURE) {
                     block.left = 0;
                     throw e;
-                }
-            } finally {
-                if (!isOver) {
-                    transactions.rollback(transaction);
                 }
             }
         }

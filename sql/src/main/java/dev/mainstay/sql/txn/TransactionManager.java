@@ -99,6 +99,21 @@ public final class TransactionManager {
         return transaction;
     }
 
+    /// Begins an internal transaction in the first database, without a lock timeout.
+    public InternalTransaction beginInternal() {
+        return beginInternal(DatabaseKeys.FIRST, 0);
+    }
+
+    /// Begins an internal transaction, and its first statement on what this node has applied.
+    ///
+    /// @param lockTimeoutMillis 0 for no limit
+    public InternalTransaction beginInternal(int database, long lockTimeoutMillis) {
+        var transaction =
+                begin(Isolation.READ_COMMITTED, false, lockTimeoutMillis, newSession(0, database));
+        transaction.beginStatement(false);
+        return new InternalTransaction(this, transaction);
+    }
+
     /// Creates the lock state of a new session, which must close it when it ends.
     public SessionLocks newSession(int processId, int databaseOid) {
         return new SessionLocks(owners, processId, databaseOid);
@@ -116,19 +131,15 @@ public final class TransactionManager {
             // The leader does not know yet which loads are running on other nodes.
             return false;
         }
-        var transaction = begin(Isolation.READ_COMMITTED, false, 0);
-        try {
-            transaction.beginStatement(false);
+        try (var internal = beginInternal()) {
+var transaction = internal.transaction();
             LongPredicate isOver = id -> !ids.isOpen(id) && !locks.isForeign(id);
             DeadRanges.abandon(transaction, isOver);
             RunningTransactions.abandon(transaction, isOver);
             boolean hasMoreMoves = moves.deleteBatch(transaction);
-            commit(transaction);
-            attempts.forgetOld();
+            internal.commit();
+attempts.forgetOld();
             return DeadRanges.deleteBatch(store) || hasMoreMoves;
-        } catch (RuntimeException e) {
-            rollback(transaction);
-            throw e;
         }
     }
 

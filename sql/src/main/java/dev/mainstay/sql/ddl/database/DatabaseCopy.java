@@ -36,12 +36,9 @@ final class DatabaseCopy {
     /// Copies the newest state. The statement's own snapshot may be older than the commits of the
     /// sessions that it has waited for.
     static void run(DdlStatement ddl, int template, int target) {
-        var transactions = ddl.context.transactions();
-        var reader =
-                transactions.begin(
-                        Isolation.READ_COMMITTED, true, 0, transactions.newSession(0, template));
-        try {
-            reader.beginStatement(true);
+        try (var internal = ddl.context.transactions().beginInternal(template, 0)) {
+var reader = internal.transaction();
+reader.beginStatement(true);
             var copy = new DatabaseCopy(ddl, reader);
             if (!KeyVersions.outdated(copy.template).isEmpty()) {
                 throw new SqlException(
@@ -51,8 +48,6 @@ final class DatabaseCopy {
             }
             ddl.editor.fill(target, copy.template.ownObjects().stream().map(copy::of).toList());
             LargeObjectWriter.copyAll(reader, ddl.context.transaction(), target);
-        } finally {
-            transactions.rollback(reader);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.dispatch;
 
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
@@ -79,25 +80,17 @@ public final class CatalogRepair {
             TransactionManager transactions, CatalogStore store, Consumer<CatalogRepair> work) {
         var session = new SessionCatalog(store);
         while (true) {
-            var transaction = transactions.begin(Isolation.READ_COMMITTED, false, 1_000);
-            CatalogRepair repair;
-            try {
-                transaction.beginStatement(false);
+            try (var internal = transactions.beginInternal(DatabaseKeys.FIRST, 1_000)) {
+                var transaction = internal.transaction();
                 var before = session.snapshot(transaction);
-                repair =
-                        new CatalogRepair(
-                                transaction,
-                                new CatalogEditor(transactions, transaction, session, before));
+                var editor = new CatalogEditor(transactions, transaction, session, before);
+                var repair = new CatalogRepair(transaction, editor);
                 work.accept(repair);
-            } catch (RuntimeException e) {
-                transactions.rollback(transaction);
-                if (e instanceof CatalogChangedException) {
-                    continue;
-                }
-                throw e;
+                internal.commit();
+                return repair.report;
+            } catch (CatalogChangedException _) {
+                // The next round sees the other transaction's change.
             }
-            transactions.commit(transaction);
-            return repair.report;
         }
     }
 
