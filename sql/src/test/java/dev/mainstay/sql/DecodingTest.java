@@ -2,6 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
@@ -71,7 +72,7 @@ class DecodingTest {
 
     private void dropSlot() {
         run("select pg_drop_replication_slot('s')");
-        new ChangeLogSwitch(transactions, server.sessions()::currentCatalog).runUpkeep();
+        new ChangeLogSwitch(transactions).runUpkeep();
     }
 
     private boolean hasLog() {
@@ -112,13 +113,13 @@ class DecodingTest {
     }
 
     @Test
-    void aWriter_thatHasChangedNoRowWhenTheFirstSlotIsCreated_arrivesWhole() {
+    void aWriter_whoseChangesAreRolledBackWhenTheFirstSlotIsCreated_arrivesWhole() {
         dropSlot();
-        run("begin; create table u (id int); savepoint a; insert into t values (1); rollback to a");
+        run("begin; savepoint a; create table u (); insert into t values (1); rollback to a");
         try (var other = server.open(client)) {
             assertThat(client.ask(other, CREATE_SLOT)).doesNotContain("! ");
         }
-        run("insert into u values (9), (8); commit");
+        run("create table u (id int); insert into u values (9), (8); commit");
         assertThat(changes()).containsExactly("INSERT 9", "INSERT 8");
     }
 
@@ -182,21 +183,38 @@ class DecodingTest {
     }
 
     @Test
-    void aPublicationAndASlot_thatAreCreatedDuringATransaction_getItsChanges() {
-        run(
-                "begin; insert into t values (2, repeat('new', 9000)); update t set id = 9; delete"
-                        + " from t");
-        try (var other = server.open(client)) {
-            client.ask(other, "create publication p for table t where (id > 5)");
-            client.ask(other, "select pg_create_logical_replication_slot('o', 'pgoutput')");
+    void aChange_keepsThePublicationOfItsMoment_whenTheHistoryOfThatMomentIsGone() {
+        var read =
+                "select string_agg(chr(get_byte(data, 0)), '') from"
+                        + " pg_logical_slot_get_binary_changes('o', null, null, 'proto_version', '1',"
+                        + " 'publication_names', 'p')";
+        run("create publication p for table t");
+        run("select pg_create_logical_replication_slot('o', 'pgoutput')");
+        run("begin; insert into t values (1)");
+        try (var other = server.connect()) {
+            other.ask("alter publication p set table t where (id > 5)");
+            other.ask("alter publication p drop table t");
+            var cleanup =
+                    CompletableFuture.runAsync(
+                            () -> ReplacedDefinitions.deleteUnneeded(transactions));
+            other.ask(read);
+            replica.forgetHistoryBefore(slotRevision("o"));
+            assertThat(cleanup).isNotDone();
+            run("insert into t values (9); commit");
+            cleanup.join();
         }
-        run("commit");
-        assertThat(
-                        run(
-                                "select chr(get_byte(data, 0)), length(data) / 9000 from"
-                                        + " pg_logical_slot_get_binary_changes('o', null, null,"
-                                        + " 'proto_version', '1', 'publication_names', 'p')"))
-                .containsExactly("B|0", "R|0", "I|3", "D|0", "C|0");
+        assertThat(run(read)).containsExactly("BRIC");
+        ReplacedDefinitions.deleteUnneeded(transactions);
+        try (var view = replica.open()) {
+            long now = view.position().revision();
+            assertThat(ReplacedDefinitions.undo(view, DatabaseKeys.FIRST, now, 0)).isEmpty();
+        }
+    }
+
+    private long slotRevision(String name) {
+        try (var view = replica.open()) {
+            return StoredSlot.find(view, name).revision();
+        }
     }
 
     @Test

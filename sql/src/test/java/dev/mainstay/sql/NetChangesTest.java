@@ -271,7 +271,7 @@ class NetChangesTest {
 
     @Test
     void aSlot_goesOnWithoutAGap_whenItsDatabaseBeginsToKeepChangeLogs() {
-        var changeLogs = new ChangeLogSwitch(transactions, server.sessions()::currentCatalog);
+        var changeLogs = new ChangeLogSwitch(transactions);
         var twice = "insert into t values (%d, null, null); update t set w = id where id = %1$d";
         run(twice.formatted(1));
         try (var other = server.open(client)) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql;
 
+import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.NodeCluster;
@@ -97,8 +98,11 @@ final class SqlUpkeep implements AutoCloseable {
         jobs.everywhere("analyze tables", this::analyzeTables).every(this::naptime).mayRunLong();
         jobs.onLeader("record events", withSql(() -> eventLog.recordChanges(settings())));
         jobs.onLeader("limit slots", withSql(this::limitSlots));
-        var changeLogs = new ChangeLogSwitch(transactions, sessions::currentCatalog);
+        var changeLogs = new ChangeLogSwitch(transactions);
         jobs.onLeader("switch change logs", changeLogs::runUpkeep).mayRunLong();
+        jobs.onLeader("delete old definitions", () -> ReplacedDefinitions.deleteUnneeded(transactions))
+                .every(Duration.ofSeconds(30))
+                .mayRunLong();
         jobs.onLeader("limit history", withSql(this::publishHistoryLimits));
         jobs.onLeader("delete dropped data", withSql(this::deleteDroppedData));
         jobs.onLeader("repair catalog", this::repairCatalog).mayRunLong();

@@ -118,19 +118,6 @@ public final class CatalogHistory {
                         .with(objects.keySet(), objects::get, SessionCatalog.newEpoch()));
     }
 
-    /// Returns a catalog with the publications that another one has, and with its own search path.
-    public static CatalogView withPublicationsOf(CatalogView other, CatalogView catalog) {
-        var keys = new HashSet<Key>();
-        for (var one : List.of(other, catalog)) {
-            one.objects(CatalogPrefix.PUBLICATION).forEach(object -> keys.add(object.key()));
-            one.objects(CatalogPrefix.PUBLICATION_MEMBER).forEach(object -> keys.add(object.key()));
-        }
-        return withSearchPathOf(
-                catalog,
-                ((CatalogSnapshot) catalog)
-                        .with(keys, ((CatalogSnapshot) other)::object, SessionCatalog.newEpoch()));
-    }
-
     private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {
         var objects = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
         long[] stored = {0};

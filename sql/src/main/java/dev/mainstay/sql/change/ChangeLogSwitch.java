@@ -36,6 +36,9 @@ import java.util.stream.Collectors;
 /// Switching on takes three steps: store [ChangeLogKeys#required], wait for the transactions that
 /// may have decided against a log, and store [ChangeLogKeys#complete]. A new slot begins after
 /// that.
+///
+/// Every further slot waits for the open writers too. Their changes may be from before a table was
+/// published, and then only the slot's snapshot can bring them to a subscriber.
 public final class ChangeLogSwitch {
     /// How long the leader's periodic work waits for a writer, before it leaves the rest to its
     /// next run.
@@ -43,13 +46,11 @@ public final class ChangeLogSwitch {
 
     private final TransactionManager transactions;
     private final ReplicatedStore store;
-    private final IntFunction<CatalogView> catalogs;
+    
 
-    /// @param catalogs returns this node's newest catalog of a database
-    public ChangeLogSwitch(TransactionManager transactions, IntFunction<CatalogView> catalogs) {
-        this.transactions = transactions;
-        this.catalogs = catalogs;
-        store = transactions.store();
+    public ChangeLogSwitch(TransactionManager transactions) {
+this.transactions = transactions;
+store = transactions.store();
     }
 
     /// Returns the revision after which each transaction that changes rows of a database has a log,
@@ -82,33 +83,29 @@ var holder = internal.transaction();
 
     private void switchOn(Transaction waiter) {
         int database = waiter.databaseOid();
-        try (var view = store.open(Recency.STRICT)) {
-            if (completeSince(view, database) != Long.MAX_VALUE) {
-                return;
-            }
-        }
         var required = ChangeLogKeys.required(database);
         putIfAbsent(required, List.of());
-        waiter.tables().awaitHolders(ChangeLog.NEW_TABLES, TableLockMode.AWAIT_WRITERS);
-        store.open(Recency.STRICT).close();
-        for (var table : catalogs.apply(database).relations()) {
-            if (Publication.isPublishable(table)) {
-                waiter.tables().awaitHolders(table.oid(), TableLockMode.AWAIT_WRITERS);
-            }
-        }
+        waiter.tables().awaitAllWriters();
         putIfAbsent(ChangeLogKeys.complete(database), List.of(new Expect.Present(required)));
     }
 
     private void putIfAbsent(Key key, List<Expect> others) {
+        if (exists(key)) {
+            return;
+        }
         var expects = new ArrayList<>(others);
         expects.add(new Expect.Absent(key));
         List<Write> writes = List.of(new Write.Put(key, new byte[0]));
         var _ = store.commit(new ReplicatedStore.Effects(store.newId(), writes, expects));
+        if (!exists(key)) {
+            throw SqlErrors.serializationFailure(
+                    "could not start logical decoding because the leader has changed");
+        }
+    }
+
+    private boolean exists(Key key) {
         try (var view = store.open(Recency.STRICT)) {
-            if (view.record(key.bytes()) == null) {
-                throw SqlErrors.serializationFailure(
-                        "could not start logical decoding because the leader has changed");
-            }
+            return view.record(key.bytes()) != null;
         }
     }
 

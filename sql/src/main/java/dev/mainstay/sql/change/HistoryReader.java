@@ -65,6 +65,17 @@ public final class HistoryReader {
         lsn = after < 0 ? Long.MAX_VALUE : after;
     }
 
+    /// Returns the value that a transaction has written, or throws 72000.
+    public static byte[] written(ReadView view, Key key, ChangeSet transaction) {
+        var version = view.history().written(key, transaction.revision());
+        if (version == null) {
+            throw new SqlException(
+                    SqlState.SNAPSHOT_TOO_OLD,
+                    "changes at " + LsnText.of(transaction.lsn()) + " are no longer kept");
+        }
+        return version.value();
+    }
+
     /// Returns the LSN up to which all transactions have been visited.
     public long lsn() {
         return lsn;

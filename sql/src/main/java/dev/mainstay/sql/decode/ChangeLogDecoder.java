@@ -1,5 +1,7 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.txn.ChangeLogKeys;
+import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.spill.SpillMap;
@@ -19,10 +21,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes one committed transaction from its `ChangeLog`. Each change is sent under the catalog of
-/// its moment, which includes the transaction's own definitions. Only other transactions' changes
-/// of publications apply as of the commit. Not thread-safe.
+/// its moment: what other transactions had committed, and the transaction's own definitions so far.
+/// Not thread-safe.
 final class ChangeLogDecoder implements TransactionDecoder {
-    private final LogicalDecoder decoder;
+    private final DecodedCatalogs catalogs;
     private final OutputPlugin plugin;
     private final ChangeSet commit;
     private final long heapLimit;
@@ -46,12 +48,6 @@ final class ChangeLogDecoder implements TransactionDecoder {
     /// The catalog of `epoch`; null until a change needs it.
     private @Nullable DecodedCatalog catalog;
 
-    /// Whether another transaction has changed the catalog between `epoch` and the commit.
-    private boolean isOvertaken;
-
-    /// The catalog at the commit, with the definitions of the log so far; null until it is needed.
-    private @Nullable DecodedCatalog atCommit;
-
     /// The chunks that were logged for the next row; null if there are none.
     private @Nullable SpillMap chunks;
 
@@ -71,8 +67,8 @@ final class ChangeLogDecoder implements TransactionDecoder {
 
     /// @param commit the first part of the transaction
     ChangeLogDecoder(
-            LogicalDecoder decoder, OutputPlugin plugin, ChangeSet commit, long heapLimit) {
-        this.decoder = decoder;
+            DecodedCatalogs catalogs, OutputPlugin plugin, ChangeSet commit, long heapLimit) {
+        this.catalogs = catalogs;
         this.plugin = plugin;
         this.commit = commit;
         this.heapLimit = heapLimit;
@@ -86,10 +82,10 @@ final class ChangeLogDecoder implements TransactionDecoder {
         }
         if (key.equals(CatalogKeys.EPOCH)) {
             hasDdl = true;
-        } else if (touched.isPut() && key.equals(decoder.logKey())) {
-            log = new ChangeLogReader(LogicalDecoder.written(view, key, commit));
-        } else if (CatalogKeys.isDefinitionIn(decoder.databaseOid(), key)) {
-            committed.put(key, touched.isPut() ? LogicalDecoder.written(view, key, commit) : null);
+        } else if (touched.isPut() && key.equals(ChangeLogKeys.head(catalogs.database))) {
+            log = new ChangeLogReader(HistoryReader.written(view, key, commit));
+        } else if (CatalogKeys.isDefinitionIn(catalogs.database, key)) {
+            committed.put(key, touched.isPut() ? HistoryReader.written(view, key, commit) : null);
         }
         return true;
     }
@@ -116,14 +112,14 @@ final class ChangeLogDecoder implements TransactionDecoder {
             }
             send(view, record);
         }
-        if (committed.keySet().stream().anyMatch(decoder::isOwnDefinition)) {
+        if (committed.keySet().stream().anyMatch(catalogs::isOwnDefinition)) {
             begin();
         }
         if (hasBegun) {
             plugin.commit();
         }
         if (hasDdl) {
-            decoder.advanceCatalog(commit, committed);
+            catalogs.advance(commit, committed);
         }
         return true;
     }
@@ -141,8 +137,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
             case ChangeRecord.Definition(var key, var value) -> {
                 own.put(key, value);
                 pending.put(key, value);
-                atCommit = null;
-            }
+                }
             case ChangeRecord.Epoch next -> {
                 if (next.revision() != epoch) {
                     epoch = next.revision();
@@ -155,7 +150,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
             }
             case ChangeRecord.Row row -> {
                 begin();
-                var table = table(view, row.table());
+                var table = catalog(view).table(row.table());
                 if (plugin.wants(table)) {
                     plugin.change(change(view, table, row));
                 }
@@ -164,7 +159,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
             case ChangeRecord.Truncate truncate -> {
                 begin();
                 plugin.truncate(
-                        truncate.tables().stream().map(oid -> table(view, oid)).toList(),
+                        truncate.tables().stream().map(catalog(view)::table).toList(),
                         truncate.isCascade(),
                         truncate.restartsIdentity());
             }
@@ -179,28 +174,13 @@ final class ChangeLogDecoder implements TransactionDecoder {
         }
     }
 
-    /// A table that is published only at the commit, as after SET SCHEMA of its parent, counts as
-    /// published: the first copy of a subscriber may have been taken without this transaction.
-    private DecodedTable table(ReadView view, int oid) {
-        var table = catalog(view).table(oid);
-        if (!isOvertaken || plugin.wants(table)) {
-            return table;
-        }
-        atCommit = atCommit == null ? decoder.catalogBefore(view, commit).with(own) : atCommit;
-        return atCommit.table(oid);
-    }
-
     private DecodedCatalog catalog(ReadView view) {
         var known = catalog;
         if (known == null) {
-            known = decoder.catalogAt(view, commit, epoch);
-            isOvertaken = !known.equals(decoder.catalogBefore(view, commit));
-            pending.putAll(own);
-            if (isOvertaken) {
-                plugin.forgetTables();
-            }
-        }
-        if (!pending.isEmpty()) {
+            known = catalogs.at(view, commit, epoch);
+pending.putAll(own);
+}
+if (!pending.isEmpty()) {
             known = known.with(pending);
             pending.clear();
             plugin.forgetTables();

@@ -46,25 +46,16 @@ public final class LogicalDecoder implements AutoCloseable {
     /// messages on, and notices a client that has gone.
     private static final Duration BATCH_TIME = Duration.ofMillis(50);
 
-    /// These catalogs share most of their parts.
-    private static final int CATALOGS_MAX = 32;
-
     private final Source source;
     private final StoredSlot slot;
     private final OutputPlugin plugin;
     private final HistoryReader history;
-    private final CatalogHistory catalogs = new CatalogHistory();
-    private final CatalogView sessionCatalog;
-    private final Formats formats;
-    private final long heapLimit;
+    private final DecodedCatalogs catalogs;
+private final long heapLimit;
     private final Key logKey;
 
     /// See [ChangeLogSwitch#completeSince].
     private long loggedSince;
-
-    /// The last catalogs, by the revisions at which they began. The newest is that after the last
-    /// transaction that was read. Empty until one is needed.
-    private final NavigableMap<Long, DecodedCatalog> recent = new TreeMap<>();
 
     private @Nullable TransactionDecoder open;
 
@@ -93,8 +84,7 @@ public final class LogicalDecoder implements AutoCloseable {
         this.slot = slot;
         logKey = ChangeLogKeys.head(slot.definition().database());
         var env = source.env;
-        sessionCatalog = env.catalog();
-        formats = env.formats();
+        
         long kilobytes =
                 Long.parseLong(
                         Objects.requireNonNull(
@@ -106,7 +96,8 @@ public final class LogicalDecoder implements AutoCloseable {
         plugin =
                 "pgoutput".equals(slot.definition().plugin())
                         ? new PgOutput(queue, env.engine().tableRules(), options)
-                        : new TestDecoding(queue, formats, options);
+                        : new TestDecoding(queue, env.formats(), options);
+catalogs = new DecodedCatalogs(slot.definition().database(), env, source.newestCatalog, plugin);
     }
 
     /// Throws PostgreSQL's error unless an output plugin has this name.
@@ -148,7 +139,7 @@ public final class LogicalDecoder implements AutoCloseable {
             if (!StoredSlot.find(view, slot.name()).isKept(view)) {
                 throw source.lost.get();
             }
-            loggedSince = ChangeLogSwitch.completeSince(view, databaseOid());
+            loggedSince = ChangeLogSwitch.completeSince(view, catalogs.database);
             long began = lsn();
             var deadline = Deadline.in(BATCH_TIME);
             boolean hasAll =
@@ -186,85 +177,9 @@ public final class LogicalDecoder implements AutoCloseable {
         long revision = first.revision();
         open =
                 revision > loggedSince || view.history().written(logKey, revision) != null
-                        ? new ChangeLogDecoder(this, plugin, first, heapLimit)
-                        : new NetChangeDecoder(this, plugin, first, heapLimit);
+                        ? new ChangeLogDecoder(catalogs, plugin, first, heapLimit)
+                        : new NetChangeDecoder(catalogs, plugin, first, heapLimit);
         return open;
-    }
-
-    int databaseOid() {
-        return slot.definition().database();
-    }
-
-    Key logKey() {
-        return logKey;
-    }
-
-    /// Returns whether a stored key is that of a definition in the slot's own database.
-    boolean isOwnDefinition(Key key) {
-        return CatalogKeys.isDefinitionIn(databaseOid(), key)
-                && DatabaseKeys.original(databaseOid(), key) != null;
-    }
-
-    /// Returns the value that a transaction has written, or throws 72000.
-    static byte[] written(ReadView view, Key key, ChangeSet transaction) {
-        var version = view.history().written(key, transaction.revision());
-        if (version == null) {
-            throw new SqlException(
-                    SqlState.SNAPSHOT_TOO_OLD,
-                    "changes at " + LsnText.of(transaction.lsn()) + " are no longer kept");
-        }
-        return version.value();
-    }
-
-    /// Returns the catalog before the transaction that is being read.
-    DecodedCatalog catalogBefore(ReadView view, ChangeSet transaction) {
-        if (recent.isEmpty()) {
-            var epoch = view.get(CatalogKeys.EPOCH, transaction.revision() - 1);
-            remember(
-                    epoch == null ? 0 : epoch.modRevision(),
-                    load(view, transaction.revision() - 1));
-        }
-        return recent.lastEntry().getValue();
-    }
-
-    /// Returns the catalog of an epoch during the transaction that is being read, with the
-    /// publications of [#catalogBefore]. It is that very catalog if nothing has changed since.
-    DecodedCatalog catalogAt(ReadView view, ChangeSet transaction, long epoch) {
-        var newest = catalogBefore(view, transaction);
-        if (epoch >= recent.lastKey()) {
-            return newest;
-        }
-        var known = recent.floorEntry(epoch);
-        var then =
-                known == null ? load(view, Math.max(epoch, view.historyFloor())) : known.getValue();
-        return new DecodedCatalog(
-                CatalogHistory.withPublicationsOf(newest.view, then.view), formats);
-    }
-
-    /// Moves on to the catalog that a transaction has left.
-    DecodedCatalog catalogAfter(ReadView view, ChangeSet transaction) {
-        return remember(transaction.revision(), load(view, transaction.revision()));
-    }
-
-    /// Like [#catalogAfter], from the definitions that the transaction has written.
-    void advanceCatalog(ChangeSet transaction, Map<Key, byte @Nullable []> writes) {
-        if (!recent.isEmpty() && !writes.isEmpty()) {
-            remember(transaction.revision(), recent.lastEntry().getValue().with(writes));
-        }
-    }
-
-    private DecodedCatalog remember(long since, DecodedCatalog catalog) {
-        plugin.forgetTables();
-        recent.put(since, catalog);
-        if (recent.size() > CATALOGS_MAX) {
-            recent.pollFirstEntry();
-        }
-        return catalog;
-    }
-
-    private DecodedCatalog load(ReadView view, long revision) {
-        var past = catalogs.at(view, revision, source.newestCatalog.get());
-        return new DecodedCatalog(CatalogHistory.withSearchPathOf(sessionCatalog, past), formats);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// first, children before parents; then each table's updates and inserts, parents before children.
 final class NetChangeDecoder implements TransactionDecoder {
 
-    private final LogicalDecoder decoder;
+    private final DecodedCatalogs catalogs;
     private final OutputPlugin plugin;
     private final ChangeSet commit;
     private final ChangedKeys keys;
@@ -74,8 +75,8 @@ final class NetChangeDecoder implements TransactionDecoder {
 
     /// @param commit the first part of the transaction
     NetChangeDecoder(
-            LogicalDecoder decoder, OutputPlugin plugin, ChangeSet commit, long heapLimit) {
-        this.decoder = decoder;
+            DecodedCatalogs catalogs, OutputPlugin plugin, ChangeSet commit, long heapLimit) {
+        this.catalogs = catalogs;
         this.plugin = plugin;
         this.commit = commit;
         keys = new ChangedKeys(heapLimit);
@@ -101,7 +102,7 @@ final class NetChangeDecoder implements TransactionDecoder {
         if (hasDdl) {
             return true;
         }
-        var table = decoder.catalogBefore(view, commit).owner(ChangedKeys.storage(key));
+        var table = catalogs.before(view, commit).owner(ChangedKeys.storage(key));
         return table != null && plugin.wants(table);
     }
 
@@ -123,23 +124,23 @@ final class NetChangeDecoder implements TransactionDecoder {
                     Space.MOVES,
                     moved,
                     0,
-                    RowMoves.destination(LogicalDecoder.written(view, key, commit)));
+                    RowMoves.destination(HistoryReader.written(view, key, commit)));
         } else if (range != null && hasDdl) {
             loaded.add(ChangedKeys.storage(range));
-        } else if (decoder.isOwnDefinition(key)) {
+        } else if (catalogs.isOwnDefinition(key)) {
             changesCatalog = true;
-            altered.add(CatalogKeys.relation(decoder.databaseOid(), key));
+            altered.add(CatalogKeys.relation(catalogs.database, key));
         }
     }
 
     /// Takes the note of a [StorageChange], or one of the images that follow it.
     private void takeImage(ReadView view, Key image) {
         var bytes = image.bytes();
-        var value = LogicalDecoder.written(view, image, commit);
+        var value = HistoryReader.written(view, image, commit);
         if (bytes.length == BeforeImages.PREFIX_BYTES) {
             int storage = ByteBuffer.wrap(bytes).getInt(1 + Integer.BYTES);
             var change = StorageChange.decode(storage, value);
-            if (change.database() == decoder.databaseOid()) {
+            if (change.database() == catalogs.database) {
                 storageChanges.put(storage, change);
             }
         } else {
@@ -178,8 +179,8 @@ final class NetChangeDecoder implements TransactionDecoder {
     }
 
     private void plan(ReadView view, ArrayDeque<Step> planned) {
-        var before = decoder.catalogBefore(view, commit);
-        var after = changesCatalog ? decoder.catalogAfter(view, commit) : before;
+        var before = catalogs.before(view, commit);
+        var after = changesCatalog ? catalogs.after(view, commit) : before;
         var statements = new LinkedHashMap<Integer, List<StorageChange>>();
         storageChanges
                 .values()

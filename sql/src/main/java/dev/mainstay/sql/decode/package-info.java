@@ -2,7 +2,7 @@
 /// [LogicalDecoder].
 ///
 /// - From a transaction to its changes ([RowChange]): [TransactionDecoder], [ChangeLogDecoder],
-///   [DecodedCatalog], [DecodedTable].
+///   [DecodedCatalogs], [DecodedCatalog], [DecodedTable].
 /// - The same for the history from before change logs: [NetChangeDecoder], [TableDecoder],
 ///   [UpdateOrder], [ChangedKeys], [TableKeys], [NetRowChange].
 /// - From rows to messages: [OutputPlugin], [PgOutput], [TestDecoding], [PluginOption],

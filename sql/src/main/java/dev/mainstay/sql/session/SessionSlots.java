@@ -159,11 +159,11 @@ public final class SessionSlots implements ReplicationSlots {
     }
 
     /// Creates a slot that has the transactions after a position. For a logical slot, `start` is
-    /// called when all open writers of the database keep change logs.
+    /// called when the database's writers so far have ended, and all later ones keep change logs.
     long createAt(Definition slot, Supplier<@Nullable Position> start) {
         long most = context.settings.number("max_replication_slots");
         Supplier<Long> creation = () -> store().create(slot, start.get(), most);
-        var changeLogs = new ChangeLogSwitch(transactions(), context.node::currentCatalog);
+        var changeLogs = new ChangeLogSwitch(transactions());
         return add(
                 slot,
                 slot.plugin() == null

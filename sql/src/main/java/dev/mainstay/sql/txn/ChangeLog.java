@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -20,15 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// pieces of one size. The full pieces are stored as a private range. [ChangeLogKeys#head] gets
 /// their number, the id and length of the log if there are any, and the last piece.
 public final class ChangeLog {
-    /// A writer locks this number in place of the tables that only its transaction knows.
-    public static final int NEW_TABLES = 0;
-
     static final int PIECE_BYTES = Thresholds.of(256 << 10, 128);
 
     private static final byte[] NOTHING = {};
 
     private enum Mode {
-        /// No row has changed yet. Definitions are logged, in case one does.
+        /// The transaction has changed nothing yet.
         UNDECIDED,
         ON,
         OFF
@@ -40,6 +38,9 @@ public final class ChangeLog {
     private final Transaction transaction;
 
     private Mode mode = Mode.UNDECIDED;
+
+    /// Makes the keys of this log unique; 0 until one is needed.
+    private long id;
 
     /// The full pieces by their numbers; null until there is one.
     private @Nullable SpillMap pieces;
@@ -62,27 +63,27 @@ public final class ChangeLog {
     /// locks afterwards, and so for each transaction that has decided against a log.
     public boolean isOn() {
         if (mode == Mode.UNDECIDED) {
-            if (length > 0 && !isRequired()) {
-                var _ =
-                        transaction
-                                .tables()
-                                .lock(NEW_TABLES, TableLockMode.ROW_EXCLUSIVE, LockWait.BLOCK);
-            }
-            mode = isRequired() ? Mode.ON : Mode.OFF;
+            var required = ChangeLogKeys.required(transaction.databaseOid());
+            mode = transaction.store().record(required.bytes()) != null ? Mode.ON : Mode.OFF;
         }
         return mode == Mode.ON;
     }
 
-    private boolean isRequired() {
-        var key = ChangeLogKeys.required(transaction.databaseOid());
-        return transaction.store().record(key.bytes()) != null;
+    /// Logs a write of the catalog, and keeps what it replaces for the logs of other transactions.
+    public void define(ChangeRecord.Definition definition) {
+        var _ =
+                transaction
+                        .tables()
+                        .lock(LockRequest.ANY_TABLE, TableLockMode.ROW_EXCLUSIVE, LockWait.BLOCK);
+        if (isOn()) {
+            append(definition);
+            ReplacedDefinitions.keep(transaction, id(), definition.key());
+        }
     }
 
-    /// Logs a write of the catalog.
-    public void define(ChangeRecord.Definition definition) {
-        if (mode != Mode.OFF) {
-            append(definition);
-        }
+    private long id() {
+        id = id == 0 ? transaction.store().newId() : id;
+        return id;
     }
 
     /// Logs a change. Call it only if [#isOn].
@@ -98,7 +99,7 @@ public final class ChangeLog {
     }
 
     /// Logs a message. No lock makes the creator of a slot wait for it, so it turns the log on.
-    /// Returns false if the transaction has already changed rows without a log.
+    /// Returns false if the transaction has already changed something without a log.
     public boolean emit(ChangeRecord.Message message) {
         transaction.checkWritable();
         if (mode != Mode.OFF) {
@@ -195,8 +196,7 @@ public final class ChangeLog {
         int count = Math.toIntExact(length / PIECE_BYTES);
         var head = new ByteSink(32 + (int) (length % PIECE_BYTES)).varint(count);
         if (count > 0) {
-            long id = transaction.store().newId();
-            var from = ChangeLogKeys.piece(id, 0);
+            var from = ChangeLogKeys.piece(id(), 0);
             var to = ChangeLogKeys.piece(id, count);
             transaction.privateRanges.add(from, to);
             for (int i = 0; i < count; i++) {

@@ -166,6 +166,12 @@ public final class TablesInUse {
         locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
     }
 
+    /// Waits until the transactions that have changed rows or definitions of the database so far
+    /// have ended. Needs [Feature#CHANGE_LOGS].
+    public void awaitAllWriters() {
+        awaitHolders(LockRequest.ANY_TABLE, TableLockMode.AWAIT_WRITERS);
+    }
+
     /// Has the leader renew a descriptor (see `DescriptorRenewals`), and keeps the new revision
     /// from failing this transaction.
     private void renew(byte[] descriptor) {

@@ -400,7 +400,17 @@ public final class MemoryReplica implements ReplicatedStore {
     public void forgetHistory() {
         fold(Integer.MAX_VALUE);
         passRecentBound();
-        apply(new Command.RaiseHistoryFloor(new TxnId(0, newId()), revision(), revision()));
+        raiseHistoryFloor(revision());
+    }
+
+    /// Deletes the history before a revision.
+    public void forgetHistoryBefore(long revision) {
+        passRecentBound();
+        raiseHistoryFloor(revision);
+    }
+
+    private void raiseHistoryFloor(long floor) {
+        apply(new Command.RaiseHistoryFloor(new TxnId(0, newId()), revision(), floor));
     }
 
     /// Lets all history expire, as the leader does while the recent bound keeps it stored.

@@ -77,6 +77,9 @@ public final class CatalogPrefix {
     /// The one key by which a large commit states its size.
     public static final byte COMMIT_SIZE = 'S';
 
+    /// A definition as it was before DDL, for the change logs of the transactions that were open.
+    public static final byte REPLACED_DEFINITION = 'U';
+
     /// A note that a row has received another primary key.
     public static final byte MOVED_ROW = 'V';
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn.lock;
 
+import org.jspecify.annotations.Nullable;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 
@@ -13,6 +14,10 @@ public record LockRequest(Key key, int mode) {
     public static final byte TABLE = 0;
     public static final byte ADVISORY = 1;
     private static final byte RESERVATION = 2;
+
+    /// The number of no relation. DDL locks it in place of the objects that it changes, and a wait
+    /// for its holders is one for the holders of every table in the database.
+    public static final int ANY_TABLE = 0;
 
     /// The lengths of the keys of table and advisory locks, without their database.
     static final int TABLE_BYTES = 5;
@@ -55,6 +60,13 @@ public record LockRequest(Key key, int mode) {
     public static LockRequest ofTable(int database, int relation, int mode) {
         var key = ByteBuffer.allocate(TABLE_BYTES).put(TABLE).putInt(relation);
         return new LockRequest(DatabaseKeys.suffixed(database, key.array()), mode);
+    }
+
+    /// Returns the key of [#ANY_TABLE] in the database of a table's lock, or null for other locks.
+    static @Nullable Key anyTableOf(Key key) {
+        return key.bytes()[0] == TABLE
+                ? ofTable(DatabaseKeys.suffix(key, TABLE_BYTES), ANY_TABLE, 0).key
+                : null;
     }
 
     /// Returns the key that stands, in a reclaim, for all row locks in the table or index of a row.

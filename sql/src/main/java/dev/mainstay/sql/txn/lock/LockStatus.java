@@ -11,7 +11,8 @@ import java.util.List;
 public record LockStatus(int session, LockRequest request, long sinceMillis) {
     /// Adds a held lock for each of `modes`.
     public static void addHeld(List<LockStatus> shown, int session, Key key, int modes) {
-        int held = modes & ((1 << TableLockMode.AWAIT_WRITERS) - 1);
+        boolean isShown = !key.equals(LockRequest.anyTableOf(key));
+        int held = isShown ? modes & ((1 << TableLockMode.AWAIT_WRITERS) - 1) : 0;
         for (int rest = held; rest != 0; rest &= rest - 1) {
             var request = new LockRequest(key, Integer.numberOfTrailingZeros(rest));
             shown.add(new LockStatus(session, request, 0));

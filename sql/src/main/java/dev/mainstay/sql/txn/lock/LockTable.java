@@ -131,16 +131,27 @@ public final class LockTable {
         history.add(
                 request.key(),
                 1 << (isForAll ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE));
-        var queue = queues.get(request.key());
-        if (queue == null || queue.isFree(owner, request.conflicts())) {
-            return true;
+        for (var key : awaitedTables(request.key())) {
+            var queue = queues.get(key);
+            if (queue != null && !queue.isFree(owner, request.conflicts())) {
+                if (!isWaiting) {
+                    return false;
+                }
+                var ofTable = new LockRequest(key, request.mode());
+                var waiter = new Waiter(owner, ofTable, queue, monitor.newCondition());
+                queue.waiters.add(waiter);
+                await(waiter, timeoutNanos);
+            }
         }
-        if (isWaiting) {
-            var waiter = new Waiter(owner, request, queue, monitor.newCondition());
-            queue.waiters.add(waiter);
-            await(waiter, timeoutNanos);
-        }
-        return isWaiting;
+        return true;
+    }
+
+    private List<Key> awaitedTables(Key key) {
+        return key.equals(LockRequest.anyTableOf(key))
+                ? queues.keySet().stream()
+                        .filter(locked -> key.equals(LockRequest.anyTableOf(locked)))
+                        .toList()
+                : List.of(key);
     }
 
     private static void checkOpen(Owner owner) {
@@ -378,7 +389,10 @@ public final class LockTable {
             return history.reserve(owner, key);
         }
         int conflicts = LockRequest.conflicts(key, modes);
+        var anyTable = LockRequest.anyTableOf(key);
         if (history.mayHaveGranted(key, conflicts)
+                || (anyTable != null
+                        && history.mayHaveGranted(anyTable, conflicts & 1 << TableLockMode.SHARE))
                 || spilled.isHeldByOthers(owner, key, conflicts)) {
             return false;
         }
