@@ -266,6 +266,30 @@ class RewindTableTest {
     }
 
     @Test
+    void aTruncate_freesARewind_onlyIfSubscribersGotItUnderTheNameOfTheirRows() {
+        db.run("create table t (k int); insert into t values (1); create publication p for table t");
+        db.createSlot();
+        var point = db.now();
+        db.run("drop table t; create table t (k int); truncate t; alter publication p add table t");
+        assertThat(rewind("t", point)).startsWith("! 55000 subscribers");
+        db.run("alter table t rename to u; truncate u; alter table u rename to t");
+        assertThat(rewind("t", point)).startsWith("! 55000 subscribers");
+        db.run("truncate t");
+        assertThat(rewind("t", point)).isEqualTo("CALL");
+    }
+
+    @Test
+    void aTableThatCameBack_isNotRewound_ifANamesakeHasChangedTheRowsOfSubscribers() {
+        db.run("create table t (k int); insert into t values (1); create publication p for all tables");
+        db.createSlot();
+        var point = db.now();
+        db.run("drop table t");
+        db.run("create table t (k int); insert into t values (2); drop table t");
+        db.run("call ha.undrop_table('t', " + point + ", skip_errors => true)");
+        assertThat(rewind("t", point)).startsWith("! 55000 subscribers");
+    }
+
+    @Test
     void subscribers_loseTheRowsOfADroppedPartition_onlyWithTheTableThatIsPublished() {
         db.run(
                 """

@@ -106,16 +106,24 @@ public final class CatalogHistory {
     /// @param writes the values by their stored keys; null for a deleted key
     public static CatalogView withWrites(CatalogView catalog, Map<Key, byte @Nullable []> writes) {
         var objects = new HashMap<Key, @Nullable CatalogObject>();
-        writes.forEach((stored, value) -> {
-            var key = Objects.requireNonNull(CatalogKeys.inDatabase(catalog.databaseOid(), stored));
-            objects.put(
-                    key,
-                    CatalogStore.decode(key, value == null ? null : new StoredValue(value, 0, 0)));
-        });
+        int database = catalog.databaseOid();
+        writes.forEach((stored, value) ->
+                objects.put(keyIn(database, stored), decode(database, stored, value)));
         return withSearchPathOf(
                 catalog,
                 ((CatalogSnapshot) catalog)
                         .with(objects.keySet(), objects::get, SessionCatalog.newEpoch()));
+    }
+
+    /// Returns the object that a write leaves under a stored key of a database, or null.
+    ///
+    /// @param value null for a deleted key
+    public static @Nullable CatalogObject decode(int database, Key stored, byte @Nullable [] value) {
+        return CatalogStore.decode(keyIn(database, stored), value == null ? null : new StoredValue(value, 0, 0));
+    }
+
+    private static Key keyIn(int database, Key stored) {
+        return Objects.requireNonNull(CatalogKeys.inDatabase(database, stored));
     }
 
     private static Loaded load(ReadView view, long revision, long epoch, CatalogSnapshot present) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
@@ -29,7 +30,7 @@ public final class RetainedRanges {
     /// A survey reads all markers, so the next one waits this many times as long as it took.
     private static final int PAUSE_FACTOR = 50;
 
-    private record Range(byte[] marker, byte[] to, long revision, long bytes) {}
+    private record Range(byte[] marker, byte[] to, long revision, long bytes, boolean isUnneeded) {}
 
     private final TransactionManager transactions;
     private long bytes;
@@ -71,15 +72,10 @@ public final class RetainedRanges {
     ///
     /// @param logFloor the revision up to which no slot needs the pieces of change logs
     public void release(long floor, long logFloor, long bytesMax) {
-        Predicate<Range> isUnneeded =
-                range ->
-                        range.revision <= floor
-                                || (range.revision <= logFloor
-                                        && Keyspace.isChangeLogPiece(DeadRanges.from(range.marker)));
         long begun = System.nanoTime();
         var released = new ArrayList<Range>();
-        for (var range : survey(isUnneeded, bytesMax)) {
-            if (isUnneeded.test(range) || bytes > bytesMax) {
+        for (var range : survey(floor, logFloor, bytesMax)) {
+if (range.isUnneeded || bytes > bytesMax) {
                 released.add(range);
                 bytes -= range.bytes;
             }
@@ -92,10 +88,10 @@ public final class RetainedRanges {
     }
 
     /// Adds up the sizes of all ranges, and returns those that go first, in that order.
-    private List<Range> survey(Predicate<Range> isUnneeded, long bytesMax) {
+    private List<Range> survey(long floor, long logFloor, long bytesMax) {
         var order =
                 Comparator.<Range, Boolean>comparing(
-                                range -> range.bytes <= bytesMax && !isUnneeded.test(range))
+                                range -> range.bytes <= bytesMax && !range.isUnneeded)
                         .thenComparingLong(Range::revision);
         var first = new PriorityQueue<>(order.reversed());
         var store = transactions.store();
@@ -108,13 +104,21 @@ public final class RetainedRanges {
                 var version = VersionRecords.version(key, markers.value());
                 long size = store.sizeOf(DeadRanges.from(key), version.value());
                 bytes += size;
-                first.add(new Range(key, version.value(), version.modRevision(), size));
+                long revision = version.modRevision();
+                boolean isUnneeded = revision <= floor || (revision <= logFloor && isLogWithoutDdl(view, key, revision));
+                first.add(new Range(key, version.value(), revision, size, isUnneeded));
                 if (first.size() > BATCH) {
                     first.remove();
                 }
             }
         }
         return first.stream().sorted(order).toList();
+    }
+
+    /// Only slots read such a log. The undo procedures also read the logs that have DDL.
+    private static boolean isLogWithoutDdl(ReadView view, byte[] marker, long revision) {
+        return Keyspace.isChangeLogPiece(DeadRanges.from(marker))
+                && view.history().written(Keyspace.CATALOG_EPOCH, revision) == null;
     }
 
     /// A conflict means that another leader has released one of the ranges; the next survey sees

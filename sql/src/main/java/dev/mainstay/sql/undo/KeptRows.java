@@ -2,6 +2,7 @@ package dev.mainstay.sql.undo;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.PastCatalog;
@@ -25,10 +26,8 @@ final class KeptRows {
 
     private final UndoContext context;
 
-    /// The partitions of a table share one reading of the logs.
-    private final Map<Reading, LaterChanges> changes = new HashMap<>();
-
-    private record Reading(long revision, boolean readsAll) {}
+    /// By the last revision that had a table, so that its partitions share one reading of the logs.
+    private final Map<Long, LaterChanges> changes = new HashMap<>();
 
     KeptRows(UndoContext context) {
         this.context = context;
@@ -40,106 +39,80 @@ final class KeptRows {
 
     private LaterChanges since(DroppedTable dropped) {
         return changes.computeIfAbsent(
-                new Reading(dropped.revision(), !publishedAncestors(dropped).isEmpty()),
-                reading -> new LaterChanges(context, reading.revision, reading.readsAll));
+                dropped.revision(), _ -> new LaterChanges(context, dropped.past().catalog()));
     }
 
-    /// Returns the partitioned tables under whose names subscribers may have the table's rows.
-    private List<Relation> publishedAncestors(DroppedTable dropped) {
-        var past = dropped.past().catalog();
-        boolean isViaRoot =
-                Stream.of(past, context.today())
-                        .flatMap(catalog -> Publication.all(catalog).stream())
-                        .anyMatch(Publication::isViaRoot);
-        var tables = InheritanceTree.withAncestors(past, dropped.table());
-        return isViaRoot ? tables.subList(1, tables.size()) : List.of();
-    }
-
-    /// Returns why subscribers may not have the last rows of a table that has just come back, or
-    /// null if they have them.
+    /// Returns why subscribers may not have the last rows of a dropped table, or null if they have
+    /// them. They do unless something else could be sent under the rows' name and keys.
     @Nullable String whyChanged(DroppedTable dropped) {
         if (StorageChange.needsNetChanges(context.transaction())) {
             return "An upgrade is not finished.";
         }
         var later = since(dropped);
-        if (later.mayDropHaveChanged(dropped.table())) {
-            return "The transaction that dropped the table may also have changed it.";
+        if (later.hasGap) {
+            return "The changes of a large transaction with DDL are no longer kept.";
         }
-        if (hadLaterNamesake(dropped, later)) {
-            return "A later table had its name.";
+        if (later.changedByDrop.contains(dropped.table().oid())) {
+            return "The transaction that dropped the table has also changed it.";
         }
-        for (var ancestor : publishedAncestors(dropped)) {
-            if (mayBeTruncated(ancestor, dropped, later.truncated)) {
-                return "Table \"%s\" may have been truncated since.".formatted(ancestor.name());
+        var line = InheritanceTree.withAncestors(dropped.past().catalog(), dropped.table());
+        // Subscribers may have a partition's rows under the name of any table above it.
+        int count = later.hadViaRoot ? line.size() : 1;
+        for (int i = 0; i < count; i++) {
+            var table = line.get(i);
+            if (!versions(table, dropped).containsAll(namesakes(table, dropped))) {
+                return "Another table has had the name \"%s\".".formatted(table.name());
             }
-            if (hadPassingPartition(ancestor, dropped)) {
-                return "Table \"%s\" has gained and lost a partition since."
-                        .formatted(ancestor.name());
+            var cause = i == 0 ? null : whyChangedThrough(table, line.get(i - 1), dropped);
+            if (cause != null) {
+                return cause;
             }
         }
         for (var parent : referenced(dropped)) {
-            if (mayBeTruncated(parent, dropped, later.truncatedWithCascade)) {
-                return "Table \"%s\" may have been truncated with CASCADE since."
-                        .formatted(parent.name());
+            if (namesakes(parent, dropped).stream().anyMatch(later.truncatedWithCascade::contains)) {
+                return "Table \"%s\" has been truncated with CASCADE since.".formatted(parent.name());
             }
         }
         return null;
     }
 
-    private boolean hadLaterNamesake(DroppedTable dropped, LaterChanges later) {
-        var now = dropped.successor(context);
-        try (var view = context.transaction().store().open()) {
-            int database = context.transaction().databaseOid();
-            // The committed state still has a table that this transaction has renamed or dropped.
-            var committed = context.at(view.position().revision()).catalog();
-            return committed.relation(now.namespace(), now.name()) != null
-                    || PastCatalog.lastRevisionWith(view, database, now.namespace(), now.name())
-                            > dropped.revision()
-                    || later.defined.values().stream()
-                            .filter(one -> one.oid() != now.oid())
-                            .filter(one -> one.oid() != dropped.table().oid())
-                            .anyMatch(one ->
-                                    one.namespace() == now.namespace()
-                                            && one.name().equals(now.name()));
+    /// Returns how a change of a partitioned table can have reached the rows below one of its
+    /// partitions, or null. The other partitions of then and of today have other keys.
+    private @Nullable String whyChangedThrough(Relation parent, Relation child, DroppedTable dropped) {
+        var later = since(dropped);
+        var parents = versions(parent, dropped);
+        if (parents.stream().anyMatch(later::wasTruncated)) {
+            return "Table \"%s\" has been truncated since.".formatted(parent.name());
         }
-    }
-
-    private boolean mayBeTruncated(Relation table, DroppedTable dropped, Set<Integer> truncated) {
-        var past = dropped.past().catalog();
+        var own = versions(child, dropped);
         var today = context.today();
-        var namesake = UndoContext.namesake(table, past, today);
-        if (truncated.contains(table.oid())
-                || (namesake != null && truncated.contains(namesake.oid()))) {
-            return true;
-        }
-        // A TRUNCATE gives new storage to each partition.
-        return since(dropped).hasGap
-                && today.relation(table.oid()) != null
-                && InheritanceTree.leaves(past, table).stream().noneMatch(this::hasSameStorage);
+        return later.placements.stream()
+                .filter(one -> parents.contains(one.parent()) && !own.contains(one.oid()))
+                .filter(one ->
+                        PartitionBound.DEFAULT.equals(one.bound())
+                                || !(one.isPartitionIn(dropped.past().catalog()) || one.isPartitionIn(today)))
+                .findAny()
+                .map(one -> "Partition \"%s\" may have had rows with the same keys since.".formatted(one.name()))
+                .orElse(null);
     }
 
-    private boolean hasSameStorage(Relation old) {
-        var now = context.today().relation(old.oid());
-        return now != null && now.storage() == old.storage();
+    /// Returns the oids of a past table and of the table that stands for it today.
+    private Set<Integer> versions(Relation table, DroppedTable dropped) {
+        var now = UndoContext.counterpart(table, dropped.past().catalog(), context.today());
+        return Set.copyOf(List.of(table.oid(), now == null ? table.oid() : now.oid()));
     }
 
-    /// Returns whether a partition has come and gone, whose changes may have met the kept rows. One
-    /// that is still there has other keys.
-    private boolean hadPassingPartition(Relation parent, DroppedTable dropped) {
-        var known = new HashSet<Integer>();
+    /// Returns the tables that have had the name that a past table had then, or has today.
+    private Set<Integer> namesakes(Relation table, DroppedTable dropped) {
+        var holders = new HashSet<Integer>();
         for (var catalog : List.of(dropped.past().catalog(), context.today())) {
-            catalog.children(parent.oid()).forEach(child -> known.add(child.oid()));
-        }
-        // Each new partition writes its parent's descriptor.
-        for (long revision = nextChange(parent, dropped.revision());
-                revision != 0;
-                revision = nextChange(parent, revision)) {
-            if (context.at(revision).catalog().children(parent.oid()).stream()
-                    .anyMatch(child -> !known.contains(child.oid()))) {
-                return true;
+            var one = catalog.relation(table.oid());
+            if (one != null) {
+                var schema = requireNonNull(catalog.namespace(one.namespace()));
+                holders.addAll(since(dropped).holdersOf(schema.name(), one.name()));
             }
         }
-        return false;
+        return holders;
     }
 
     /// Returns the first revision after another that has written a table's descriptor, or 0.
@@ -190,22 +163,33 @@ final class KeptRows {
     private boolean areGone(DroppedTable dropped, Publication old) {
         var past = dropped.past().catalog();
         var today = context.today();
-        var publication = Publication.find(today, old.name());
-        if (publication == null) {
+        if (Publication.find(today, old.name()) == null) {
             return Publication.find(today, old.oid()) == null;
         }
-        var target = UndoContext.namesake(old.publishedAs(past, dropped.table()), past, today);
-        return target != null
-                && publication.actions().contains(Publication.Action.TRUNCATE)
-                && publication.covers(today, target)
-                && publication.publishedAs(today, target).oid() == target.oid()
-                && since(dropped).truncated.contains(target.oid());
+        var kept = old.publishedAs(past, dropped.table());
+        for (int oid : namesakes(kept, dropped)) {
+            var then = since(dropped).atLastTruncate(oid);
+            if (then == null || then.relation(dropped.table().oid()) != null) {
+                continue;
+            }
+            var target = UndoContext.namesake(kept, past, then);
+            var publication = Publication.find(then, old.name());
+            if (target != null
+                    && target.oid() == oid
+                    && publication != null
+                    && publication.actions().contains(Publication.Action.TRUNCATE)
+                    && publication.covers(then, target)
+                    && publication.publishedAs(then, target).oid() == oid) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Returns whether today's table of that name began with the kept rows, as after an undrop.
     private boolean hasComeBack(DroppedTable dropped) {
         var old = dropped.table();
-        if (since(dropped).mayDropHaveChanged(old)) {
+        if (whyChanged(dropped) != null) {
             return false;
         }
         var kept = "ONLY " + dropped.past().rowsOf(old);
@@ -213,7 +197,10 @@ final class KeptRows {
         if (now == null || !now.kind().isTable()) {
             return !context.hasRows(kept);
         }
-        long creation = nextChange(now, dropped.revision());
+        if (since(dropped).wasRenamed(now)) {
+return false;
+}
+long creation = nextChange(now, dropped.revision());
         var then = creation == 0 ? null : context.at(creation);
         var first = then == null ? now : requireNonNull(then.catalog().relation(now.oid()));
         var columns =

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.table;
 
+import java.util.Objects;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
@@ -96,6 +97,10 @@ public final class Truncate {
                         .map(Relation::oid)
                         .toList();
         if (!oids.isEmpty() && log.isOn()) {
+            if (tables.values().stream().allMatch(Relation::isPartitioned)) {
+                // No storage has changed, but the undo procedures read only the logs of DDL.
+                ddl.editor.put(Objects.requireNonNull(ddl.view().relation(oids.getFirst())));
+            }
             log.add(new ChangeRecord.Truncate(oids, cause.isCascade(), cause.restartsIdentity()));
         }
     }
