@@ -3,7 +3,6 @@ package dev.mainstay.server.subscription;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.subscription.SubscriptionStore;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,18 +1,14 @@
 package dev.mainstay.sql.change;
 
-import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.ChangeLog;
 import dev.mainstay.sql.txn.ChangeLogKeys;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
-import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
@@ -26,7 +22,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 

@@ -2,7 +2,6 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.txn.ChangeRecord;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 

@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots.Definition;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;

@@ -1,5 +1,11 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.decode.plugin.RowChange;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.TransactionDecoder;
+import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
+import dev.mainstay.sql.decode.plugin.OutputPlugin;
+import dev.mainstay.sql.decode.plugin.DecodedCatalog;
 import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.catalog.CatalogKeys;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.decode.plugin.PluginOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

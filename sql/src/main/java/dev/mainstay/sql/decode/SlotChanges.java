@@ -1,5 +1,6 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.decode.plugin.PluginOption;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.error.SqlErrors;

@@ -1,12 +1,9 @@
 /// Logical decoding and the sender's side of PostgreSQL's replication protocol. Start at
 /// [LogicalDecoder].
 ///
-/// - From a transaction to its changes ([RowChange]): [TransactionDecoder], [ChangeLogDecoder],
-///   [DecodedCatalogs], [DecodedCatalog], [DecodedTable].
-/// - The same for the history from before change logs: [NetChangeDecoder], [TableDecoder],
-///   [UpdateOrder], [ChangedKeys], [TableKeys], [NetRowChange].
-/// - From rows to messages: [OutputPlugin], [PgOutput], [TestDecoding], [PluginOption],
-///   [MessageBuilder], [MessageQueue]; as rows of SQL, [SlotChanges].
+/// - From a transaction to its changes: [ChangeLogDecoder], and `net` for the history from before
+///   change logs. The output plugins are in `plugin`.
+/// - The messages as rows of SQL: [SlotChanges].
 /// - The protocol: [ReplicationCommand], [ReplicationParser], [WalSender], [SlotFeedback],
 ///   [CopyBoth].
 @NullMarked

@@ -11,7 +11,6 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
 import java.util.Map;

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.Predicate;
 
 /// The ranges of dropped, truncated and rewritten tables that readers of the past and replication
 /// slots may still need. A [DeadRanges#RETAINED] marker names each range, and the marker's revision

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.ChangeLogSwitch;
@@ -17,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reasons about the rows that subscribers keep of a dropped table, since they do not see a DROP.

@@ -11,7 +11,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.largeobject.LargeObjectWriter;
 import dev.mainstay.sql.table.TableRewrite;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.HashMap;
 import java.util.Map;

@@ -18,7 +18,6 @@ import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.ObjectReferences;
 import dev.mainstay.sql.ddl.RelationDraft;
-import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;

@@ -1,9 +1,8 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
-import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
@@ -14,26 +13,26 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /// One version of a table, with what decoding computes only once for it. Compared by identity.
-final class DecodedTable {
+public final class DecodedTable {
 
-    final CatalogView catalog;
-    final Relation relation;
-    final TableLayout layout;
+    public final CatalogView catalog;
+    public final Relation relation;
+    public final TableLayout layout;
     final String schema;
 
     /// The session's formats, with the names of `catalog`.
-    final Formats formats;
+    public final Formats formats;
 
     /// The attribute numbers of the replica identity's index; empty if there is no such index.
-    final List<Integer> identity;
+    public final List<Integer> identity;
 
     /// Whether the rows are stored under their replica identity.
-    final boolean isIdentityRowKey;
+    public final boolean isIdentityRowKey;
 
     private final boolean isIdentityFull;
 
     /// @param types finds the columns' types, which may be gone from `catalog`
-    DecodedTable(
+    public DecodedTable(
             CatalogView catalog, Relation relation, IntFunction<PgType> types, Formats formats) {
         this.catalog = catalog;
         this.relation = relation;
@@ -58,7 +57,7 @@ final class DecodedTable {
     }
 
     /// Returns this table as if it had REPLICA IDENTITY FULL.
-    DecodedTable withIdentityFull() {
+    public DecodedTable withIdentityFull() {
         return new DecodedTable(this);
     }
 
@@ -67,27 +66,19 @@ final class DecodedTable {
         return namespace == null ? "" : namespace.name();
     }
 
-    PgType type(Column column) {
+    public PgType type(Column column) {
         return layout.types().get(column.number() - 1);
     }
 
-    boolean isIdentityFull() {
+    public boolean isIdentityFull() {
         return isIdentityFull;
     }
 
-    boolean hasIdentity() {
+    public boolean hasIdentity() {
         return isIdentityFull || !identity.isEmpty();
     }
 
-    boolean isIdentity(Column column) {
+    public boolean isIdentity(Column column) {
         return isIdentityFull() || identity.contains(column.number());
-    }
-
-    /// Returns the storage numbers of the unique indexes that do not hold the rows.
-    static List<Integer> uniqueStorages(Relation table) {
-        return table.indexes().stream()
-                .filter(index -> index.isAlwaysUnique() && !index.holdsRows())
-                .map(Index::storage)
-                .toList();
     }
 }

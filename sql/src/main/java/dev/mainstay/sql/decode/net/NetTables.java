@@ -1,84 +1,72 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.net;
 
-import dev.mainstay.sql.catalog.CatalogHistory;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.DecodedCatalog;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
-import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import dev.mainstay.sql.catalog.Index;
 
-/// The tables that logical decoding reads in one version of the catalog. Not thread-safe.
-final class DecodedCatalog {
+/// Finds the tables of a transaction that has left only its changed keys, and orders them.
+final class NetTables {
+    private static final String OWNERS = "tables by the storage of their rows and unique indexes";
 
-    final CatalogView view;
+    private record Owners(Map<Integer, Integer> oids) {}
 
-    private final Formats formats;
-
-    /// The tables by the storage numbers of their rows and of their unique indexes; null until
-    /// [#owner] needs them.
-    private @Nullable Map<Integer, Relation> owners;
-
-    private final Map<Integer, DecodedTable> tables = new HashMap<>();
-
-    DecodedCatalog(CatalogView view, Formats formats) {
-        this.view = view;
-        this.formats = formats;
-    }
-
-    /// See [CatalogHistory#withWrites].
-    DecodedCatalog with(Map<Key, byte @Nullable []> writes) {
-        return new DecodedCatalog(CatalogHistory.withWrites(view, writes), formats);
-    }
-
-    DecodedTable table(int oid) {
-        return tables.computeIfAbsent(
-                oid, _ -> version(Objects.requireNonNull(view.relation(oid)), this));
-    }
+    private NetTables() {}
 
     /// Returns the table whose rows or unique index entries have this storage number, or null.
-    @Nullable DecodedTable owner(int storage) {
-        if (owners == null) {
-            owners = new HashMap<>();
-            for (var relation : view.relations()) {
-                if (StorageChange.isDecoded(relation)) {
-                    owners.put(relation.storage(), relation);
-                    for (int index : DecodedTable.uniqueStorages(relation)) {
-                        owners.put(index, relation);
-                    }
-                }
+    static @Nullable DecodedTable owner(DecodedCatalog catalog, int storage) {
+        var owners = (Owners) catalog.view.derived().computeIfAbsent(OWNERS, _ -> owners(catalog.view));
+        var oid = owners.oids.get(storage);
+        return oid == null ? null : catalog.table(oid);
+    }
+
+    private static Owners owners(CatalogView catalog) {
+        var oids = new HashMap<Integer, Integer>();
+        for (var relation : catalog.relations()) {
+            if (StorageChange.isDecoded(relation)) {
+                oids.put(relation.storage(), relation.oid());
+                uniqueStorages(relation).forEach(index -> oids.put(index, relation.oid()));
             }
         }
-        var relation = owners.get(storage);
-        return relation == null ? null : table(relation.oid());
+        return new Owners(oids);
+    }
+
+    /// Returns the storage numbers of the unique indexes that do not hold the rows.
+    static List<Integer> uniqueStorages(Relation table) {
+        return table.indexes().stream()
+                .filter(index -> index.isAlwaysUnique() && !index.holdsRows())
+                .map(Index::storage)
+                .toList();
     }
 
     /// Returns a version of a table that existed only within a transaction.
     ///
     /// @param other the catalog at the other end of that transaction
-    DecodedTable version(Relation relation, DecodedCatalog other) {
+    static DecodedTable version(DecodedCatalog catalog, Relation relation, DecodedCatalog other) {
         return new DecodedTable(
-                view,
+                catalog.view,
                 relation,
                 oid -> {
-                    var type = view.type(oid);
+                    var type = catalog.view.type(oid);
                     type = type == null ? other.view.type(oid) : type;
                     // The values of a type that no catalog has ever had can only be sent as they
                     // are stored.
                     return type == null ? Types.get(Oids.BYTEA) : type;
                 },
-                formats);
+                catalog.formats);
     }
 
     /// Returns tables in an order in which each follows the tables that its foreign keys refer to,

@@ -1,4 +1,4 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.memory.NodeHeap;
@@ -59,7 +59,7 @@ public final class MessageQueue {
     }
 
     /// @param encoder converts text to the client's encoding
-    MessageQueue(Function<String, byte[]> encoder) {
+    public MessageQueue(Function<String, byte[]> encoder) {
         this.encoder = encoder;
     }
 
@@ -68,7 +68,7 @@ public final class MessageQueue {
     }
 
     /// @param logBytes the length of the transaction's change log, or 0
-    void beginTransaction(ChangeSet commit, long logBytes) {
+    public void beginTransaction(ChangeSet commit, long logBytes) {
         long room = COMMAND_BYTES_MIN + (commit.hasIntents() ? INTENTS_BYTES_MIN : 0);
         for (var touched : commit.touched()) {
             room += touched.key().length();
@@ -82,7 +82,7 @@ public final class MessageQueue {
     }
 
     /// Begins a message that belongs to no transaction. It has the LSN of its commit, and no xid.
-    void beginLoneMessage(ChangeSet commit) {
+    public void beginLoneMessage(ChangeSet commit) {
         endLsn = commit.lsn();
         changeLsn = endLsn;
         xid = 0;
@@ -140,24 +140,24 @@ public final class MessageQueue {
 
     /// Counts the work for one row, which may have yielded no message, and returns whether the
     /// batch must end.
-    boolean isFullAfterRow() {
+    public boolean isFullAfterRow() {
         batchBytes += OVERHEAD;
         return batchBytes > BATCH_BYTES;
     }
 
     /// Returns by how much the batch has grown since the last call.
-    long takeBytes() {
+    public long takeBytes() {
         long grown = batchBytes - takenBytes;
         takenBytes = batchBytes;
         return grown;
     }
 
-    int size() {
+    public int size() {
         return messages.size();
     }
 
     /// Ends the batch, and returns its messages.
-    List<Message> drain() {
+    public List<Message> drain() {
         var batch = List.copyOf(messages);
         messages.clear();
         batchBytes = 0;

@@ -1,5 +1,6 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.net;
 
+import dev.mainstay.sql.decode.plugin.RowChange;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;

@@ -1,4 +1,4 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.type.Formats;

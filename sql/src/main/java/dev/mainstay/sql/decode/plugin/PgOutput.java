@@ -1,4 +1,4 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only committed transactions are decoded, and none is ever prepared. So the options `streaming`
 /// and `two_phase`, which permit further messages, change nothing.
-final class PgOutput implements OutputPlugin {
+public final class PgOutput implements OutputPlugin {
 
     private static final int VERSION_MAX = 3;
 
@@ -72,7 +72,7 @@ final class PgOutput implements OutputPlugin {
 
     private record TypeName(int oid, String schema, String name) {}
 
-    PgOutput(MessageQueue queue, TableRules rules, List<PluginOption> options) {
+    public PgOutput(MessageQueue queue, TableRules rules, List<PluginOption> options) {
         this.queue = queue;
         this.rules = rules;
         var given = new HashSet<String>();

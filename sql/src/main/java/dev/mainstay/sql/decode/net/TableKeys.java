@@ -1,5 +1,6 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.net;
 
+import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;

@@ -1,12 +1,17 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.net;
 
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.TransactionDecoder;
+import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
+import dev.mainstay.sql.decode.plugin.OutputPlugin;
+import dev.mainstay.sql.decode.plugin.DecodedCatalog;
 import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
-import dev.mainstay.sql.decode.ChangedKeys.Space;
+import dev.mainstay.sql.decode.net.ChangedKeys.Space;
 import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.RowMoves;
@@ -37,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes come in *rounds*. Each TRUNCATE or rewrite ends a round, which has the changes of
 /// the storage that it replaces. The last round has all other changes. Within a round, deletes come
 /// first, children before parents; then each table's updates and inserts, parents before children.
-final class NetChangeDecoder implements TransactionDecoder {
+public final class NetChangeDecoder implements TransactionDecoder {
 
     private final DecodedCatalogs catalogs;
     private final OutputPlugin plugin;
@@ -74,7 +79,7 @@ final class NetChangeDecoder implements TransactionDecoder {
     }
 
     /// @param commit the first part of the transaction
-    NetChangeDecoder(
+    public NetChangeDecoder(
             DecodedCatalogs catalogs, OutputPlugin plugin, ChangeSet commit, long heapLimit) {
         this.catalogs = catalogs;
         this.plugin = plugin;
@@ -102,7 +107,7 @@ final class NetChangeDecoder implements TransactionDecoder {
         if (hasDdl) {
             return true;
         }
-        var table = catalogs.before(view, commit).owner(ChangedKeys.storage(key));
+        var table = NetTables.owner(catalogs.before(view, commit), ChangedKeys.storage(key));
         return table != null && plugin.wants(table);
     }
 
@@ -226,9 +231,9 @@ final class NetChangeDecoder implements TransactionDecoder {
                     && (first == null
                             || hasSameColumns(last, old)
                             || !hasSameColumns(first, old))) {
-                tables.add(after.version(old, before));
+                tables.add(NetTables.version(after, old, before));
             } else if (first != null) {
-                tables.add(before.version(old, after));
+                tables.add(NetTables.version(before, old, after));
             }
         }
         tables.removeIf(table -> !plugin.wants(table));
@@ -253,9 +258,9 @@ final class NetChangeDecoder implements TransactionDecoder {
         storageChanges.values().forEach(change -> storages.remove(change.before().storage()));
         var tables = new HashSet<DecodedTable>();
         for (int storage : storages) {
-            var table = after.owner(storage);
+            var table = NetTables.owner(after, storage);
             if (table == null) {
-                var old = before.owner(storage);
+                var old = NetTables.owner(before, storage);
                 table = old != null && after.view.relation(old.relation.oid()) == null ? old : null;
             }
             if (table != null && table.relation.storage() == storage && plugin.wants(table)) {
@@ -314,7 +319,7 @@ final class NetChangeDecoder implements TransactionDecoder {
             DecodedCatalog before,
             DecodedCatalog after,
             ArrayDeque<Step> planned) {
-        var tables = DecodedCatalog.parentsFirst(unordered);
+        var tables = NetTables.parentsFirst(unordered);
         if (changesCatalog) {
             planTruncate(
                     tables.stream()
@@ -360,10 +365,10 @@ final class NetChangeDecoder implements TransactionDecoder {
     /// Returns the unique indexes with changed entries, also those that the transaction has dropped
     /// afterwards.
     private List<Integer> uniqueIndexes(Relation table, DecodedCatalog before) {
-        var storages = new TreeSet<>(DecodedTable.uniqueStorages(table));
+        var storages = new TreeSet<>(NetTables.uniqueStorages(table));
         var old = changesCatalog ? before.view.relation(table.oid()) : null;
         if (old != null && old.storage() == table.storage()) {
-            storages.addAll(DecodedTable.uniqueStorages(old));
+            storages.addAll(NetTables.uniqueStorages(old));
         }
         storages.retainAll(changed);
         return List.copyOf(storages);

@@ -1,4 +1,4 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.net;
 
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;

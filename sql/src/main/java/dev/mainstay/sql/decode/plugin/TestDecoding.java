@@ -1,4 +1,4 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.error.SqlErrors;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The output plugin `test_decoding`: a line of text for each change of any table.
-final class TestDecoding implements OutputPlugin {
+public final class TestDecoding implements OutputPlugin {
 
     private final MessageQueue queue;
     private final Formats formats;
@@ -31,7 +31,7 @@ final class TestDecoding implements OutputPlugin {
     /// @param label the text before a value, such as ` id[integer]:`
     private record Field(Column column, String label) {}
 
-    TestDecoding(MessageQueue queue, Formats formats, List<PluginOption> options) {
+    public TestDecoding(MessageQueue queue, Formats formats, List<PluginOption> options) {
         this.queue = queue;
         this.formats = formats;
         for (var option : options) {

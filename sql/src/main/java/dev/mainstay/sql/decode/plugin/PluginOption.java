@@ -1,4 +1,4 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.error.StatementErrors;
 import java.util.Locale;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record PluginOption(String name, @Nullable String value) {
 
     /// Returns the value as PostgreSQL's `defGetBoolean` reads it.
-    boolean isOn() {
+    public boolean isOn() {
         return switch (value == null ? "on" : value.toLowerCase(Locale.ROOT)) {
             case "true", "on" -> true;
             case "false", "off" -> false;
@@ -18,7 +18,7 @@ public record PluginOption(String name, @Nullable String value) {
         };
     }
 
-    String text() {
+    public String text() {
         if (value == null) {
             throw StatementErrors.needsParameter(name);
         }

@@ -1,10 +1,10 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.txn.ChangeRecord;
 import java.util.List;
 
 /// Writes decoded transactions as messages into a [MessageQueue]. Belongs to one thread.
-sealed interface OutputPlugin permits PgOutput, TestDecoding {
+public sealed interface OutputPlugin permits PgOutput, TestDecoding {
 
     MessageQueue queue();
 

@@ -1,11 +1,11 @@
-package dev.mainstay.sql.decode;
+package dev.mainstay.sql.decode.plugin;
 
 import dev.mainstay.sql.catalog.Column;
 import org.jspecify.annotations.Nullable;
 
 /// The change of one row, as an [OutputPlugin] gets it. Rows have a value for each attribute
 /// number. Valid only during the plugin's call.
-interface RowChange {
+public interface RowChange {
 
     enum Kind {
         INSERT,
@@ -17,7 +17,7 @@ interface RowChange {
 
     Kind kind();
 
-    /// Returns what was done to the row. [UpdateOrder] may send an update as a DELETE and an
+    /// Returns what was done to the row. The decoder of net changes may send an update as a DELETE and an
     /// INSERT.
     default Kind action() {
         return kind();
