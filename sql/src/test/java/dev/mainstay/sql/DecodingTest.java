@@ -2,7 +2,6 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
@@ -11,6 +10,7 @@ import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
@@ -186,8 +186,8 @@ class DecodingTest {
     void aChange_keepsThePublicationOfItsMoment_whenTheHistoryOfThatMomentIsGone() {
         var read =
                 "select string_agg(chr(get_byte(data, 0)), '') from"
-                        + " pg_logical_slot_get_binary_changes('o', null, null, 'proto_version', '1',"
-                        + " 'publication_names', 'p')";
+                    + " pg_logical_slot_get_binary_changes('o', null, null, 'proto_version', '1',"
+                    + " 'publication_names', 'p')";
         run("create publication p for table t");
         run("select pg_create_logical_replication_slot('o', 'pgoutput')");
         run("begin; insert into t values (1)");

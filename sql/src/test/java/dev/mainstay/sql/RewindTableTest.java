@@ -267,7 +267,9 @@ class RewindTableTest {
 
     @Test
     void aTruncate_freesARewind_onlyIfSubscribersGotItUnderTheNameOfTheirRows() {
-        db.run("create table t (k int); insert into t values (1); create publication p for table t");
+        db.run(
+                "create table t (k int); insert into t values (1); create publication p for table"
+                        + " t");
         db.createSlot();
         var point = db.now();
         db.run("drop table t; create table t (k int); truncate t; alter publication p add table t");
@@ -280,7 +282,9 @@ class RewindTableTest {
 
     @Test
     void aTableThatCameBack_isNotRewound_ifANamesakeHasChangedTheRowsOfSubscribers() {
-        db.run("create table t (k int); insert into t values (1); create publication p for all tables");
+        db.run(
+                "create table t (k int); insert into t values (1); create publication p for all"
+                        + " tables");
         db.createSlot();
         var point = db.now();
         db.run("drop table t");

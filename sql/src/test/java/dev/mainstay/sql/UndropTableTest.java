@@ -322,10 +322,12 @@ class UndropTableTest {
                         "truncate t",
                         "truncate up cascade",
                         "create table q partition of t default; commit; drop table q",
-                        "create table q partition of t for values in (1); insert into up values (1); insert into t values (1); drop table q; delete from up",
- "create table q partition of t default; commit",
- "alter table t rename to q; create table t (k int); truncate t; drop table t; alter table q rename to t",
- "create table p (k int); insert into p values (1); drop table p",
+                        "create table q partition of t for values in (1); insert into up values"
+                                + " (1); insert into t values (1); drop table q; delete from up",
+                        "create table q partition of t default; commit",
+                        "alter table t rename to q; create table t (k int); truncate t; drop table"
+                                + " t; alter table q rename to t",
+                        "create table p (k int); insert into p values (1); drop table p",
                         "create table p (k int); commit; alter table p rename to q");
         for (var change : changes) {
             db.run(
@@ -353,9 +355,12 @@ class UndropTableTest {
         var namesake = "create table s.t (k int); insert into s.t values (1)";
         var changes =
                 List.of(
-                        "drop schema s; create schema s; %s; drop schema s cascade; create schema s",
-                        "drop schema s; create schema s; commit; %s; commit; drop schema s cascade; create schema s",
-                        "alter schema s rename to y; alter schema x rename to s; %s; alter schema s rename to x; alter schema y rename to s");
+                        "drop schema s; create schema s; %s; drop schema s cascade; create schema"
+                                + " s",
+                        "drop schema s; create schema s; commit; %s; commit; drop schema s cascade;"
+                                + " create schema s",
+                        "alter schema s rename to y; alter schema x rename to s; %s; alter schema s"
+                                + " rename to x; alter schema y rename to s");
         for (var change : changes) {
             db.run("create table s.t (k int)");
             var call = "call ha.undrop_table('s.t', " + db.now() + ")";
@@ -380,7 +385,8 @@ class UndropTableTest {
         db.run("drop table p");
         db.run("create table r partition of t for values in (3); insert into t values (2), (3)");
         assertThat(db.run("begin; call ha.undrop_table('p'); rollback")).contains("CALL");
-        var move = "alter table t detach partition q; alter table t attach partition q for values in ";
+        var move =
+                "alter table t detach partition q; alter table t attach partition q for values in ";
         db.run(move + "(1, 2); insert into t values (1); truncate q; " + move + "(2)");
         assertThat(undrop("'p'")).startsWith("! 55000 subscribers");
     }

@@ -1,11 +1,11 @@
 package dev.mainstay.server.gateway;
 
-import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.List;
 import java.util.Objects;

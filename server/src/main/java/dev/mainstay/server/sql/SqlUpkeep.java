@@ -1,6 +1,5 @@
 package dev.mainstay.server.sql;
 
-import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.NodeCluster;
@@ -26,6 +25,7 @@ import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.OpenSnapshots;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
+import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
@@ -100,7 +100,9 @@ final class SqlUpkeep implements AutoCloseable {
         jobs.onLeader("limit slots", withSql(this::limitSlots));
         var changeLogs = new ChangeLogSwitch(transactions);
         jobs.onLeader("switch change logs", changeLogs::runUpkeep).mayRunLong();
-        jobs.onLeader("delete old definitions", () -> ReplacedDefinitions.deleteUnneeded(transactions))
+        jobs.onLeader(
+                        "delete old definitions",
+                        () -> ReplacedDefinitions.deleteUnneeded(transactions))
                 .every(Duration.ofSeconds(30))
                 .mayRunLong();
         jobs.onLeader("limit history", withSql(this::publishHistoryLimits));

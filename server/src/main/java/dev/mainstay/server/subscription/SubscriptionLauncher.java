@@ -76,7 +76,7 @@ public final class SubscriptionLauncher implements AutoCloseable {
 
     private int countFailing(List<Subscription> all) {
         try (var internal = transactions.beginInternal()) {
-var reader = internal.transaction();
+            var reader = internal.transaction();
             return (int)
                     all.stream()
                             .filter(one ->

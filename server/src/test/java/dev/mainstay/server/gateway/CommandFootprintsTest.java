@@ -2,15 +2,15 @@ package dev.mainstay.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
-import dev.mainstay.statemachine.command.IngestRows;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.IngestRows;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -85,7 +85,12 @@ class CommandFootprintsTest {
     /// Otherwise no large DELETE could run on a full disk while a logical slot exists.
     @Test
     void aChangeLog_countsAsADelete_howeverItTravels_butRowsBesideItGrow() {
-        var piece = put(ByteBuffer.allocate(17).put(Keyspace.TABLE).putInt(Keyspace.CHANGE_LOG_STORAGE).array());
+        var piece =
+                put(
+                        ByteBuffer.allocate(17)
+                                .put(Keyspace.TABLE)
+                                .putInt(Keyspace.CHANGE_LOG_STORAGE)
+                                .array());
         var row = put(Keyspace.TABLE, (byte) 0, (byte) 0, (byte) 64, (byte) 4, (byte) 1);
         assertThat(List.of(commit(piece), ingest(piece), intents(piece)))
                 .extracting(CommandFootprints::of)
@@ -102,7 +107,8 @@ class CommandFootprintsTest {
     }
 
     private static Command intents(Command.Write write) {
-        return new Command.StageIntents(ID, 1, 1, 0, List.of(new Command.Intent(write.key(), write, null)));
+        return new Command.StageIntents(
+                ID, 1, 1, 0, List.of(new Command.Intent(write.key(), write, null)));
     }
 
     private static Command commit(byte keyspace) {

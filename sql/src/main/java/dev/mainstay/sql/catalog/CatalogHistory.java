@@ -116,8 +116,10 @@ public final class CatalogHistory {
     /// Returns the object that a write leaves under a stored key of a database, or null.
     ///
     /// @param value null for a deleted key
-    public static @Nullable CatalogObject decode(int database, Key stored, byte @Nullable [] value) {
-        return CatalogStore.decode(keyIn(database, stored), value == null ? null : new StoredValue(value, 0, 0));
+    public static @Nullable CatalogObject decode(
+            int database, Key stored, byte @Nullable [] value) {
+        return CatalogStore.decode(
+                keyIn(database, stored), value == null ? null : new StoredValue(value, 0, 0));
     }
 
     private static Key keyIn(int database, Key stored) {

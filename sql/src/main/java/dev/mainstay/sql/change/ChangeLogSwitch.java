@@ -41,11 +41,10 @@ public final class ChangeLogSwitch {
 
     private final TransactionManager transactions;
     private final ReplicatedStore store;
-    
 
     public ChangeLogSwitch(TransactionManager transactions) {
-this.transactions = transactions;
-store = transactions.store();
+        this.transactions = transactions;
+        store = transactions.store();
     }
 
     /// Returns the revision after which each transaction that changes rows of a database has a log,
@@ -64,9 +63,9 @@ store = transactions.store();
             return creation.get();
         }
         try (var internal = transactions.beginInternal()) {
-var holder = internal.transaction();
+            var holder = internal.transaction();
             var key = ChangeLogKeys.required(waiter.databaseOid()).bytes();
-            
+
             holder.keyLocks().lock(key, RowLockMode.KEY_SHARE, LockWait.BLOCK);
             switchOn(waiter);
             T created = creation.get();
@@ -139,7 +138,7 @@ var holder = internal.transaction();
     private void switchOff(int database) {
         var required = ChangeLogKeys.required(database).bytes();
         try (var internal = transactions.beginInternal()) {
-var transaction = internal.transaction();
+            var transaction = internal.transaction();
             if (transaction.keyLocks().lock(required, RowLockMode.UPDATE, LockWait.NEVER)) {
                 transaction.beginStatement(true);
                 if (!decodedDatabases(transaction.snapshots().view()).contains(database)) {
@@ -148,14 +147,14 @@ var transaction = internal.transaction();
                     transaction.delete(ChangeLogKeys.head(database).bytes());
                 }
             }
-        internal.commit();
-}
+            internal.commit();
+        }
     }
 
     private void trySwitchOn(int database) {
         try (var waiter = transactions.beginInternal(database, UPKEEP_WAIT_MILLIS)) {
-switchOn(waiter.transaction());
-} catch (SqlException e) {
+            switchOn(waiter.transaction());
+        } catch (SqlException e) {
             if (e.state() != SqlState.LOCK_NOT_AVAILABLE) {
                 throw e;
             }

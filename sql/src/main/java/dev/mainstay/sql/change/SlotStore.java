@@ -1,6 +1,5 @@
 package dev.mainstay.sql.change;
 
-import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -8,6 +7,7 @@ import dev.mainstay.sql.service.ReplicationSlots.Definition;
 import dev.mainstay.sql.txn.SlotLock;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
@@ -242,15 +242,15 @@ public final class SlotStore {
     /// slot changes.
     private <T> T change(BiFunction<Transaction, ReadView, T> work) {
         try (var internal = transactions.beginInternal(DatabaseKeys.FIRST, LOCK_MILLIS)) {
-var transaction = internal.transaction();
+            var transaction = internal.transaction();
             transaction.keyLocks().lock(StoredSlot.FROM, RowLockMode.UPDATE, LockWait.BLOCK);
             transaction.beginStatement(true);
             if (!transactions.store().allows(Feature.LOCK_TERMS)) {
                 transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
             }
             T answer = work.apply(transaction, transaction.snapshots().view());
-internal.commit();
-return answer;
-}
+            internal.commit();
+            return answer;
+        }
     }
 }

@@ -1,17 +1,17 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.decode.plugin.RowChange;
-import dev.mainstay.sql.decode.plugin.DecodedTable;
-import dev.mainstay.sql.decode.plugin.TransactionDecoder;
-import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
-import dev.mainstay.sql.decode.plugin.OutputPlugin;
-import dev.mainstay.sql.decode.plugin.DecodedCatalog;
-import dev.mainstay.sql.txn.ChangeLogKeys;
-import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.change.HistoryReader;
+import dev.mainstay.sql.decode.plugin.DecodedCatalog;
+import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.OutputPlugin;
+import dev.mainstay.sql.decode.plugin.RowChange;
+import dev.mainstay.sql.decode.plugin.TransactionDecoder;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempFile;
+import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.ChangeLogReader;
 import dev.mainstay.sql.txn.ChangeRecord;
 import dev.mainstay.sql.txn.DeadRanges;
@@ -143,7 +143,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
             case ChangeRecord.Definition(var key, var value) -> {
                 own.put(key, value);
                 pending.put(key, value);
-                }
+            }
             case ChangeRecord.Epoch next -> {
                 if (next.revision() != epoch) {
                     epoch = next.revision();
@@ -184,9 +184,9 @@ final class ChangeLogDecoder implements TransactionDecoder {
         var known = catalog;
         if (known == null) {
             known = catalogs.at(view, commit, epoch);
-pending.putAll(own);
-}
-if (!pending.isEmpty()) {
+            pending.putAll(own);
+        }
+        if (!pending.isEmpty()) {
             known = known.with(pending);
             pending.clear();
             plugin.forgetTables();

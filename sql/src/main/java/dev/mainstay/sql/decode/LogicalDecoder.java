@@ -1,18 +1,18 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.decode.plugin.MessageQueue;
-import dev.mainstay.sql.decode.plugin.PluginOption;
-import dev.mainstay.sql.decode.plugin.TransactionDecoder;
-import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
-import dev.mainstay.sql.decode.plugin.OutputPlugin;
-import dev.mainstay.sql.decode.net.NetChangeDecoder;
-import dev.mainstay.sql.decode.plugin.PgOutput;
-import dev.mainstay.sql.decode.plugin.TestDecoding;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
+import dev.mainstay.sql.decode.net.NetChangeDecoder;
+import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
+import dev.mainstay.sql.decode.plugin.MessageQueue;
+import dev.mainstay.sql.decode.plugin.OutputPlugin;
+import dev.mainstay.sql.decode.plugin.PgOutput;
+import dev.mainstay.sql.decode.plugin.PluginOption;
+import dev.mainstay.sql.decode.plugin.TestDecoding;
+import dev.mainstay.sql.decode.plugin.TransactionDecoder;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -51,7 +51,7 @@ public final class LogicalDecoder implements AutoCloseable {
     private final OutputPlugin plugin;
     private final HistoryReader history;
     private final DecodedCatalogs catalogs;
-private final long heapLimit;
+    private final long heapLimit;
     private final Key logKey;
 
     /// See [ChangeLogSwitch#completeSince].
@@ -84,7 +84,7 @@ private final long heapLimit;
         this.slot = slot;
         logKey = ChangeLogKeys.head(slot.definition().database());
         var env = source.env;
-        
+
         long kilobytes =
                 Long.parseLong(
                         Objects.requireNonNull(
@@ -97,7 +97,9 @@ private final long heapLimit;
                 "pgoutput".equals(slot.definition().plugin())
                         ? new PgOutput(queue, env.engine().tableRules(), options)
                         : new TestDecoding(queue, env.formats(), options);
-catalogs = new DecodedCatalogs(slot.definition().database(), env, source.newestCatalog, plugin);
+        catalogs =
+                new DecodedCatalogs(
+                        slot.definition().database(), env, source.newestCatalog, plugin);
     }
 
     /// Throws PostgreSQL's error unless an output plugin has this name.

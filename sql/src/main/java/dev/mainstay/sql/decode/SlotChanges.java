@@ -1,8 +1,8 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.decode.plugin.PluginOption;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
+import dev.mainstay.sql.decode.plugin.PluginOption;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.spill.SpillMap;

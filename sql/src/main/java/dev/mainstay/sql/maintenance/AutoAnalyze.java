@@ -142,8 +142,8 @@ public final class AutoAnalyze {
 
     private void analyze(int databaseOid, int oid) {
         try (var internal = transactions.beginInternal(databaseOid, 0)) {
-var transaction = internal.transaction();
-var session = new SessionCatalog(catalogs);
+            var transaction = internal.transaction();
+            var session = new SessionCatalog(catalogs);
             var catalog = session.snapshot(transaction);
             var table = catalog.relation(oid);
             if (table != null) {
@@ -160,7 +160,7 @@ var session = new SessionCatalog(catalogs);
                 new CatalogEditor(transactions, transaction, session, catalog)
                         .put(statistics.after(catalog.statistics(oid), table.storage(), true));
             }
-        internal.commit();
-}
+            internal.commit();
+        }
     }
 }

@@ -146,7 +146,7 @@ final class SequenceStore {
     private void write(SequenceDefinition target, Block block, Function<Position, Position> move) {
         while (true) {
             try (var internal = transactions.beginInternal()) {
-var transaction = internal.transaction();
+                var transaction = internal.transaction();
                 var key = key(target);
                 var stored = transaction.getNewest(key);
                 var next = move.apply(position(target, block, stored));

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.spill.SpillMap;
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.ByteSink;

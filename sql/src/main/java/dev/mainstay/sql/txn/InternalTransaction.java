@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
-/// A transaction that the engine runs for itself, at READ COMMITTED and outside any session. Closing
-/// it rolls it back, unless [#commit] was called. Belongs to one thread.
+/// A transaction that the engine runs for itself, at READ COMMITTED and outside any session.
+/// Closing it rolls it back, unless [#commit] was called. Belongs to one thread.
 public final class InternalTransaction implements AutoCloseable {
     private final TransactionManager transactions;
     private final Transaction transaction;

@@ -31,7 +31,8 @@ public final class ReplacedDefinitions {
 
     /// Copies the committed state of a definition that the transaction has locked.
     static void keep(Transaction transaction, long log, Key definition) {
-        var key = prefix(transaction.databaseOid()).int64(log).raw(definition.bytes()).toByteArray();
+        var key =
+                prefix(transaction.databaseOid()).int64(log).raw(definition.bytes()).toByteArray();
         if (transaction.hasWritten(key)) {
             return;
         }
@@ -60,20 +61,23 @@ public final class ReplacedDefinitions {
                 revision,
                 false,
                 (copy, version) -> {
-                    var key = Key.wrap(Arrays.copyOfRange(copy.bytes(), PREFIX_BYTES, copy.length()));
+                    var key =
+                            Key.wrap(Arrays.copyOfRange(copy.bytes(), PREFIX_BYTES, copy.length()));
                     long at = version.modRevision();
                     if (at > epoch && at < replacedAt.getOrDefault(key, Long.MAX_VALUE)) {
                         var old = version.value();
                         replacedAt.put(key, at);
-                        writes.put(key, old.length == 0 ? null : Arrays.copyOfRange(old, 1, old.length));
+                        writes.put(
+                                key,
+                                old.length == 0 ? null : Arrays.copyOfRange(old, 1, old.length));
                     }
                     return true;
                 });
         return writes;
     }
 
-    /// Waits for the open writers of each database that has copies, and deletes those copies. Called
-    /// on the leader.
+    /// Waits for the open writers of each database that has copies, and deletes those copies.
+    /// Called on the leader.
     public static void deleteUnneeded(TransactionManager transactions) {
         var databases = new HashSet<Integer>();
         long revision;

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
@@ -74,7 +74,7 @@ public final class RetainedRanges {
         long begun = System.nanoTime();
         var released = new ArrayList<Range>();
         for (var range : survey(floor, logFloor, bytesMax)) {
-if (range.isUnneeded || bytes > bytesMax) {
+            if (range.isUnneeded || bytes > bytesMax) {
                 released.add(range);
                 bytes -= range.bytes;
             }
@@ -104,7 +104,9 @@ if (range.isUnneeded || bytes > bytesMax) {
                 long size = store.sizeOf(DeadRanges.from(key), version.value());
                 bytes += size;
                 long revision = version.modRevision();
-                boolean isUnneeded = revision <= floor || (revision <= logFloor && isLogWithoutDdl(view, key, revision));
+                boolean isUnneeded =
+                        revision <= floor
+                                || (revision <= logFloor && isLogWithoutDdl(view, key, revision));
                 first.add(new Range(key, version.value(), revision, size, isUnneeded));
                 if (first.size() > BATCH) {
                     first.remove();

@@ -132,13 +132,13 @@ public final class TransactionManager {
             return false;
         }
         try (var internal = beginInternal()) {
-var transaction = internal.transaction();
+            var transaction = internal.transaction();
             LongPredicate isOver = id -> !ids.isOpen(id) && !locks.isForeign(id);
             DeadRanges.abandon(transaction, isOver);
             RunningTransactions.abandon(transaction, isOver);
             boolean hasMoreMoves = moves.deleteBatch(transaction);
             internal.commit();
-attempts.forgetOld();
+            attempts.forgetOld();
             return DeadRanges.deleteBatch(store) || hasMoreMoves;
         }
     }

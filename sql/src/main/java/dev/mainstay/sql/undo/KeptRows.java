@@ -2,9 +2,9 @@ package dev.mainstay.sql.undo;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.PartitionBound;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.ChangeLogSwitch;
@@ -67,8 +67,10 @@ final class KeptRows {
             }
         }
         for (var parent : referenced(dropped)) {
-            if (namesakes(parent, dropped).stream().anyMatch(later.truncatedWithCascade::contains)) {
-                return "Table \"%s\" has been truncated with CASCADE since.".formatted(parent.name());
+            if (namesakes(parent, dropped).stream()
+                    .anyMatch(later.truncatedWithCascade::contains)) {
+                return "Table \"%s\" has been truncated with CASCADE since."
+                        .formatted(parent.name());
             }
         }
         return null;
@@ -76,7 +78,8 @@ final class KeptRows {
 
     /// Returns how a change of a partitioned table can have reached the rows below one of its
     /// partitions, or null. The other partitions of then and of today have other keys.
-    private @Nullable String whyChangedThrough(Relation parent, Relation child, DroppedTable dropped) {
+    private @Nullable String whyChangedThrough(
+            Relation parent, Relation child, DroppedTable dropped) {
         var later = since(dropped);
         var parents = versions(parent, dropped);
         if (parents.stream().anyMatch(later::wasTruncated)) {
@@ -88,9 +91,12 @@ final class KeptRows {
                 .filter(one -> parents.contains(one.parent()) && !own.contains(one.oid()))
                 .filter(one ->
                         PartitionBound.DEFAULT.equals(one.bound())
-                                || !(one.isPartitionIn(dropped.past().catalog()) || one.isPartitionIn(today)))
+                                || !(one.isPartitionIn(dropped.past().catalog())
+                                        || one.isPartitionIn(today)))
                 .findAny()
-                .map(one -> "Partition \"%s\" may have had rows with the same keys since.".formatted(one.name()))
+                .map(one ->
+                        "Partition \"%s\" may have had rows with the same keys since."
+                                .formatted(one.name()))
                 .orElse(null);
     }
 
@@ -196,9 +202,9 @@ final class KeptRows {
             return !context.hasRows(kept);
         }
         if (since(dropped).wasRenamed(now)) {
-return false;
-}
-long creation = nextChange(now, dropped.revision());
+            return false;
+        }
+        long creation = nextChange(now, dropped.revision());
         var then = creation == 0 ? null : context.at(creation);
         var first = then == null ? now : requireNonNull(then.catalog().relation(now.oid()));
         var columns =

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What DDL and TRUNCATE have done from the DROP of a table on, also in the running transaction.
 ///
-/// A change is sent under definitions that were committed, or that its own log has. So the names and
-/// bounds here are all those under which subscribers can have got a change since.
+/// A change is sent under definitions that were committed, or that its own log has. So the names
+/// and bounds here are all those under which subscribers can have got a change since.
 final class LaterChanges {
     /// The tables that the dropping transaction has written to or truncated.
     final Set<Integer> changedByDrop = new HashSet<>();
@@ -67,13 +67,16 @@ final class LaterChanges {
         static Placement of(Relation table) {
             var tree = table.inheritance();
             int parent = tree.isPartition() ? tree.parents().getFirst() : 0;
-            return new Placement(table.oid(), table.namespace(), table.name(), parent, tree.bound());
+            return new Placement(
+                    table.oid(), table.namespace(), table.name(), parent, tree.bound());
         }
 
         /// Returns whether a catalog has the table with this parent and this bound.
         boolean isPartitionIn(CatalogView catalog) {
             var table = catalog.relation(oid);
-            return table != null && of(table).parent == parent && Objects.equals(of(table).bound, bound);
+            return table != null
+                    && of(table).parent == parent
+                    && Objects.equals(of(table).bound, bound);
         }
     }
 
@@ -114,7 +117,8 @@ final class LaterChanges {
         return schemaNames.getOrDefault(table.namespace(), Set.of()).size() > 1
                 || placements.stream()
                         .filter(one -> one.oid == table.oid())
-                        .anyMatch(one -> one.schema != table.namespace() || !one.name.equals(table.name()));
+                        .anyMatch(one ->
+                                one.schema != table.namespace() || !one.name.equals(table.name()));
     }
 
     boolean wasTruncated(int table) {
@@ -128,8 +132,11 @@ final class LaterChanges {
             return null;
         }
         var writes = new HashMap<Key, byte @Nullable []>();
-        moment.definitions.subList(0, moment.count).forEach(one -> writes.put(one.key(), one.value()));
-        return CatalogHistory.withWrites(context.at(Math.max(moment.epoch, revision)).catalog(), writes);
+        moment.definitions
+                .subList(0, moment.count)
+                .forEach(one -> writes.put(one.key(), one.value()));
+        return CatalogHistory.withWrites(
+                context.at(Math.max(moment.epoch, revision)).catalog(), writes);
     }
 
     private void add(Key key, byte @Nullable [] value) {
@@ -141,7 +148,9 @@ final class LaterChanges {
             case Relation table when table.kind().isTable() && table.session() == 0 ->
                     placements.add(Placement.of(table));
             case CatalogView.Namespace schema ->
-                    schemaNames.computeIfAbsent(schema.oid(), _ -> new HashSet<>()).add(schema.name());
+                    schemaNames
+                            .computeIfAbsent(schema.oid(), _ -> new HashSet<>())
+                            .add(schema.name());
             case Publication publication -> hadViaRoot |= publication.isViaRoot();
             case null, default -> {}
         }
@@ -152,8 +161,10 @@ final class LaterChanges {
         var definitions =
                 new HistoryReader.Visitor() {
                     @Override
-                    public boolean take(ReadView same, ChangeSet part, KeyChange touched, long bytesMax) {
-                        if (touched.isPut() && CatalogKeys.isDefinitionIn(database, touched.key())) {
+                    public boolean take(
+                            ReadView same, ChangeSet part, KeyChange touched, long bytesMax) {
+                        if (touched.isPut()
+                                && CatalogKeys.isDefinitionIn(database, touched.key())) {
                             add(touched.key(), HistoryReader.written(same, touched.key(), part));
                         }
                         return true;
@@ -220,7 +231,8 @@ final class LaterChanges {
                         changed(table);
                         truncates.put(table, new Moment(epoch, definitions, definitions.size()));
                     }
-                    truncatedWithCascade.addAll(truncate.isCascade() ? truncate.tables() : List.of());
+                    truncatedWithCascade.addAll(
+                            truncate.isCascade() ? truncate.tables() : List.of());
                 }
                 case ChangeRecord.Chunk _, ChangeRecord.Message _ -> {}
             }

@@ -36,8 +36,8 @@ final class DatabaseCopy {
     /// sessions that it has waited for.
     static void run(DdlStatement ddl, int template, int target) {
         try (var internal = ddl.context.transactions().beginInternal(template, 0)) {
-var reader = internal.transaction();
-reader.beginStatement(true);
+            var reader = internal.transaction();
+            reader.beginStatement(true);
             var copy = new DatabaseCopy(ddl, reader);
             if (!KeyVersions.outdated(copy.template).isEmpty()) {
                 throw new SqlException(

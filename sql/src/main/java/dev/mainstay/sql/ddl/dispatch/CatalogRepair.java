@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.dispatch;
 
-import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
@@ -20,6 +19,7 @@ import dev.mainstay.sql.ddl.ObjectReferences;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;

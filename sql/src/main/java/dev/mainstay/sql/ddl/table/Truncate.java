@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.table;
 
-import java.util.Objects;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
@@ -19,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 

@@ -1,17 +1,17 @@
 package dev.mainstay.sql.decode.net;
 
-import dev.mainstay.sql.decode.plugin.DecodedTable;
-import dev.mainstay.sql.decode.plugin.TransactionDecoder;
-import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
-import dev.mainstay.sql.decode.plugin.OutputPlugin;
-import dev.mainstay.sql.decode.plugin.DecodedCatalog;
-import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.decode.net.ChangedKeys.Space;
+import dev.mainstay.sql.decode.plugin.DecodedCatalog;
+import dev.mainstay.sql.decode.plugin.DecodedCatalogs;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.OutputPlugin;
+import dev.mainstay.sql.decode.plugin.TransactionDecoder;
 import dev.mainstay.sql.txn.BeforeImages;
 import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.sql.txn.RowMoves;

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.decode.net;
 
-import dev.mainstay.sql.decode.plugin.RowChange;
-import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.RowChange;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.RowLogger;
 import dev.mainstay.sql.type.ValueIdentity;

@@ -1,11 +1,12 @@
 package dev.mainstay.sql.decode.net;
 
-import dev.mainstay.sql.decode.plugin.DecodedTable;
-import dev.mainstay.sql.decode.plugin.DecodedCatalog;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.StorageChange;
+import dev.mainstay.sql.decode.plugin.DecodedCatalog;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayDeque;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import dev.mainstay.sql.catalog.Index;
 
 /// Finds the tables of a transaction that has left only its changed keys, and orders them.
 final class NetTables {
@@ -28,7 +28,8 @@ final class NetTables {
 
     /// Returns the table whose rows or unique index entries have this storage number, or null.
     static @Nullable DecodedTable owner(DecodedCatalog catalog, int storage) {
-        var owners = (Owners) catalog.view.derived().computeIfAbsent(OWNERS, _ -> owners(catalog.view));
+        var owners =
+                (Owners) catalog.view.derived().computeIfAbsent(OWNERS, _ -> owners(catalog.view));
         var oid = owners.oids.get(storage);
         return oid == null ? null : catalog.table(oid);
     }

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.decode.net;
 
-import dev.mainstay.sql.decode.plugin.RowChange;
-import dev.mainstay.sql.decode.plugin.DecodedTable;
-import dev.mainstay.sql.decode.plugin.OutputPlugin;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.decode.net.ChangedKeys.Space;
 import dev.mainstay.sql.decode.net.NetChangeDecoder.Step;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
+import dev.mainstay.sql.decode.plugin.OutputPlugin;
+import dev.mainstay.sql.decode.plugin.RowChange;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.table.EntryRecords;

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.decode.net;
 
-import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.ReplicaIdentity;
+import dev.mainstay.sql.decode.plugin.DecodedTable;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
 import java.util.List;
 import java.util.Objects;

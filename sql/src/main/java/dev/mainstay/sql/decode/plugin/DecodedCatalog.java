@@ -30,6 +30,12 @@ public final class DecodedCatalog {
 
     public DecodedTable table(int oid) {
         return tables.computeIfAbsent(
-                oid, _ -> new DecodedTable(view, Objects.requireNonNull(view.relation(oid)), view::requireType, formats));
+                oid,
+                _ ->
+                        new DecodedTable(
+                                view,
+                                Objects.requireNonNull(view.relation(oid)),
+                                view::requireType,
+                                formats));
     }
 }

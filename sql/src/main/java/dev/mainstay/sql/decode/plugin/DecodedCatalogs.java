@@ -5,8 +5,8 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.txn.ReplacedDefinitions;
-import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
+import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -35,7 +35,8 @@ public final class DecodedCatalogs {
     private final NavigableMap<Long, DecodedCatalog> recent = new TreeMap<>();
 
     /// @param newest returns the newest committed catalog of the database
-    public DecodedCatalogs(int database, Env env, Supplier<CatalogView> newest, OutputPlugin plugin) {
+    public DecodedCatalogs(
+            int database, Env env, Supplier<CatalogView> newest, OutputPlugin plugin) {
         this.database = database;
         this.newest = newest;
         this.plugin = plugin;

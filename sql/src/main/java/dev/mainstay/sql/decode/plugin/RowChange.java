@@ -17,8 +17,8 @@ public interface RowChange {
 
     Kind kind();
 
-    /// Returns what was done to the row. The decoder of net changes may send an update as a DELETE and an
-    /// INSERT.
+    /// Returns what was done to the row. The decoder of net changes may send an update as a DELETE
+    /// and an INSERT.
     default Kind action() {
         return kind();
     }

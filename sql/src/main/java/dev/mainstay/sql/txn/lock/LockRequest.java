@@ -1,8 +1,8 @@
 package dev.mainstay.sql.txn.lock;
 
-import org.jspecify.annotations.Nullable;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// A lock on one key in one mode. Rows and catalog objects are locked by their keys in the store.
 /// Tables and advisory locks use keys with a first byte that no stored key has.
