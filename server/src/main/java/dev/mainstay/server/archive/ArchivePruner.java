@@ -68,7 +68,15 @@ final class ArchivePruner {
             long quarter = TimeUnit.NANOSECONDS.convert(settings.retention().dividedBy(4));
             long nanos = Math.clamp(quarter, TimeUnit.SECONDS.toNanos(1), PERIOD_NANOS_MAX);
             due = Deadline.in(Duration.ofNanos(nanos));
-            findObsolete(timeline, reviewOtherTimelines(timeline, settings));
+            var listing = timeline.list();
+            long start =
+                    RetentionPeriod.start(
+                            listing,
+                            state.nowMicros(),
+                            state.steadyMicros(),
+                            settings.retention(),
+                            settings.backupInterval());
+            findObsolete(timeline, listing, reviewOtherTimelines(timeline, settings, start));
             timeline.files().deleteUnfinished(timeline.name());
         }
         var sliceEnd = Deadline.in(SLICE);
@@ -89,9 +97,10 @@ final class ArchivePruner {
     /// Chooses the next old timeline to delete, and returns the time from which the cluster's own
     /// timeline must stay restorable. The cluster may lack the right to another cluster's files,
     /// which must not stop its own archiving.
-    private long reviewOtherTimelines(ArchiveFolder timeline, ArchiveSettings settings) {
+    private long reviewOtherTimelines(
+            ArchiveFolder timeline, ArchiveSettings settings, long periodStart) {
         long now = state.nowMicros();
-        long horizon = now - TimeUnit.MICROSECONDS.convert(settings.retention());
+        long horizon = periodStart;
         try {
             if (ArchiveFolder.all(timeline.files()).size() > 1) {
                 var tree = TimelineTree.read(timeline.files());
@@ -129,8 +138,8 @@ final class ArchivePruner {
         oldFiles.clear();
     }
 
-    private void findObsolete(ArchiveFolder timeline, long horizonMicros) throws IOException {
-        var listing = timeline.list();
+    private void findObsolete(ArchiveFolder timeline, FolderListing listing, long horizonMicros)
+            throws IOException {
         var backups = listing.backups();
         if (backups.isEmpty()) {
             return;

@@ -69,6 +69,11 @@ final class ArchiveState {
         return ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
     }
 
+    /// Returns for how long [#nowMicros] is known to have run without a jump.
+    long steadyMicros() {
+        return gateway.clock().steadyMicros();
+    }
+
     /// Returns whether an entry has nothing but what the archiver itself writes. Recording that
     /// such entries are archived would make the next ones, and an idle cluster would never come to
     /// rest.

@@ -12,7 +12,8 @@ import dev.mainstay.sql.service.ArchiveService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +74,10 @@ public final class Archiver implements AutoCloseable {
         this.entries = entries;
         this.holds = holds;
         this.config = config;
-        state = new ArchiveState(gateway, InstantSource.system());
+        state =
+                new ArchiveState(
+                        gateway,
+                        () -> Instant.EPOCH.plus(gateway.clock().micros(), ChronoUnit.MICROS));
         service = new NodeArchiveService(gateway, state, config.archive());
         holdLog(state.status());
         DurableFiles.deleteTree(BackupUpload.scratch(config));

@@ -46,6 +46,10 @@ final class BackupScheduler {
     private Deadline nextReview = Deadline.now();
     private Deadline pausedUntil = Deadline.now();
     private int missedChecks;
+
+    /// When this scheduler began, or last saw a base backup succeed.
+    private long takenNanos = System.nanoTime();
+
     private final Backoff backoff = new Backoff(PAUSE, PAUSE.multipliedBy(32));
 
     BackupScheduler(Gateway gateway, ArchiveState state, ArchiveFolder timeline, long term) {
@@ -93,6 +97,7 @@ final class BackupScheduler {
                                                                 state.nowMicros())));
         if (isTaken) {
             backoff.reset();
+            takenNanos = System.nanoTime();
         }
         pausedUntil = isTaken ? Deadline.now() : Deadline.in(backoff.next());
         review(archivedIndex);
@@ -118,10 +123,15 @@ final class BackupScheduler {
             }
         } else if (usable == null
                 || usable.at().index() <= state.verification(timeline.name()).spoiledIndex()
-                || state.nowMicros() - usable.at().micros()
-                        >= TimeUnit.MICROSECONDS.convert(settings.backupInterval())) {
+                || ageMicros(usable) >= TimeUnit.MICROSECONDS.convert(settings.backupInterval())) {
             request(last, !last.problem().isEmpty());
         }
+    }
+
+    /// Returns the age of a base backup. A commit time that is in the future tells no age.
+    private long ageMicros(BaseBackup backup) {
+        long age = state.nowMicros() - backup.at().micros();
+        return age >= 0 ? age : TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - takenNanos);
     }
 
     /// Finds out from the archive whether the newest state can be restored.
