@@ -277,6 +277,39 @@ class ArchivingTest implements RecoveryProgress {
 
     @Test
     @Tag("long")
+    void anOlderCopyOfTheArchive_isNotWrittenTo_untilTheOperatorSaysSo() throws Exception {
+        var node = configure("n0");
+        found(breakableArchive(), node);
+        var timeline = timeline(node);
+        stop(node);
+        var copy = folder.resolve("copy");
+        try (var files = Files.walk(folder.resolve("disk"))) {
+            for (var file : files.toList()) {
+                Files.copy(file, copy.resolve(folder.resolve("disk").relativize(file)));
+            }
+        }
+        start(node);
+        retry(node, "insert into t values (1)");
+        var count = node.sql("select archived_count from pg_stat_archiver");
+        node.sql("insert into t values (2)");
+        await(node, "select archived_count > %s from pg_stat_archiver".formatted(count));
+
+        // After a reboot the share is not mounted, and the copy lies below its mount point.
+        stop(node);
+        Files.delete(folder.resolve("link"));
+        Files.createSymbolicLink(folder.resolve("link"), copy);
+        var before = timeline.list();
+        start(node);
+        await(node, "select detail like '%archiving fails%an older copy%' from ha.health");
+        assertThat(timeline.list()).isEqualTo(before);
+
+        timeline.delete(ArchiveFiles.MARKER);
+        await(node, "select timeline <> '%s' from ha.recovery_window".formatted(timeline.name()));
+        await(node, "select detail not like '%archiv%' from ha.health");
+    }
+
+    @Test
+    @Tag("long")
     void aBaseBackup_uploadsDamagedFilesAgain_inADirectoryAndInS3() throws Exception {
         var plain = configure("plain");
         found(breakableArchive(), plain);

@@ -1,5 +1,7 @@
 package dev.mainstay.server.archive;
 
+import dev.mainstay.server.archive.folder.LogSegment;
+
 /// What the leader has recorded about the archive. It is stored as JSON, so the names of the fields
 /// are frozen. Times are microseconds since 1970, and 0 for never.
 ///
@@ -27,6 +29,11 @@ record ArchiveStatus(
     record Log(long index, long gapAfter, long count, String last, long micros) {
         Log at(long newIndex, long newGapAfter) {
             return new Log(newIndex, newGapAfter, count, last, micros);
+        }
+
+        /// Returns false after a gap, and until an archive that was just opened has a segment.
+        boolean endsWithLastSegment() {
+            return LogSegment.endsAt(last, index);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.server.archive;
 
+import org.jspecify.annotations.Nullable;
+
 /// What one member reports about a timeline. It is stored as JSON, so the names of the fields are
 /// frozen.
 ///
@@ -8,23 +10,35 @@ package dev.mainstay.server.archive;
 ///   another key
 /// @param finishedRequest the last request for a base backup that the member has finished
 /// @param backupProblem why that base backup failed; empty if it succeeded
+/// @param risk why the archive that the member uses may not last; null if there is no such sign
 record ArchiverReport(
         String timeline,
         String problem,
         boolean isLockedOut,
         long finishedRequest,
-        String backupProblem) {
+        String backupProblem,
+        @Nullable String risk) {
 
     static ArchiverReport blank(String timeline) {
-        return new ArchiverReport(timeline, "", false, 0, "");
+        return new ArchiverReport(timeline, "", false, 0, "", null);
     }
 
     ArchiverReport withAccess(String newProblem, boolean isNowLockedOut) {
         return new ArchiverReport(
-                timeline, newProblem, isNowLockedOut, finishedRequest, backupProblem);
+                timeline, newProblem, isNowLockedOut, finishedRequest, backupProblem, risk);
     }
 
     ArchiverReport withBackup(long request, String newProblem) {
-        return new ArchiverReport(timeline, problem, isLockedOut, request, newProblem);
+        return new ArchiverReport(timeline, problem, isLockedOut, request, newProblem, risk);
+    }
+
+    ArchiverReport withRisk(String newRisk) {
+        return new ArchiverReport(
+                timeline,
+                problem,
+                isLockedOut,
+                finishedRequest,
+                backupProblem,
+                newRisk.isEmpty() ? null : newRisk);
     }
 }

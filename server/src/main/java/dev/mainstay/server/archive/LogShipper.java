@@ -89,7 +89,7 @@ final class LogShipper {
         shippedNanos = System.nanoTime();
         long untilMicros = state.nowMicros();
         state.proveLeadership(term);
-        timeline.checkAccess();
+        checkAccess();
         var end = StateDigest.of(gateway.store());
         var points = shipPoints(monitor);
         archivedLsn = end.position().lsn();
@@ -97,7 +97,7 @@ final class LogShipper {
             if (end.position().index() > archivedIndex) {
                 ship(end, untilMicros, monitor);
             } else {
-                markIdle(untilMicros);
+                replaceMarks(new IdleMark(archivedIndex, untilMicros));
             }
         } catch (EntriesGoneException _) {
             skipTo(end.position().index());
@@ -114,21 +114,27 @@ final class LogShipper {
         // The mark must not be before the fence, so the fence is read first.
         boolean isFenced = gateway.isFenced();
         var end = StateDigest.of(gateway.store());
-        timeline.checkAccess();
+        checkAccess();
         if (isFenced) {
             TimelineHistory.markFenced(timeline, end.position().lsn());
         }
         if (end.position().index() > archivedIndex) {
             var _ = shipPoints(monitor);
-            archivedIndex =
+            var segment =
                     timeline.writeSegment(
-                                    entries,
-                                    archivedIndex,
-                                    end,
-                                    end.position().micros(),
-                                    _ -> monitor.transferred(0))
-                            .last();
+                            entries,
+                            archivedIndex,
+                            end,
+                            end.position().micros(),
+                            _ -> monitor.transferred(0));
+            archivedIndex = segment.last();
+            replaceMarks(IdleMark.after(segment));
         }
+    }
+
+    private void checkAccess() throws IOException {
+        timeline.checkAccess();
+        MemberArchiver.requireCurrent(timeline, state.status().log());
     }
 
     /// Archives the pending restore points, which must be there before the segment that has their
@@ -181,6 +187,7 @@ final class LogShipper {
                             hasChanges = hasChanges || !ArchiveState.isBookkeeping(entry);
                         });
         archivedIndex = segment.last();
+        replaceMarks(IdleMark.after(segment));
         if (hasChanges) {
             state.update(
                     term,
@@ -195,11 +202,12 @@ final class LogShipper {
         }
     }
 
-    private void markIdle(long untilMicros) throws IOException {
-        var mark = new IdleMark(archivedIndex, untilMicros);
+    private void replaceMarks(IdleMark mark) throws IOException {
         timeline.touch(mark.name());
         for (var old : idleMarks) {
-            timeline.delete(old.name());
+            if (!old.equals(mark)) {
+                timeline.delete(old.name());
+            }
         }
         idleMarks = List.of(mark);
     }

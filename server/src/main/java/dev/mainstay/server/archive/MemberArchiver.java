@@ -3,6 +3,8 @@ package dev.mainstay.server.archive;
 import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.ArchivedTimeline;
+import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.StateDigest;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.DamagedFileException;
@@ -12,6 +14,7 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ final class MemberArchiver implements ArchiveTask {
     private final ReplicatedLog log;
     private final ArchiveState state;
     private final ArchiveAccess access;
+    private final Path data;
     private final BackupUpload upload;
 
     /// Volatile: written by this task's thread.
@@ -45,6 +49,7 @@ final class MemberArchiver implements ArchiveTask {
         this.log = log;
         this.state = state;
         access = config.archive();
+        data = config.directory();
         upload = new BackupUpload(gateway, state, config);
     }
 
@@ -89,6 +94,21 @@ final class MemberArchiver implements ArchiveTask {
                     missing
                             + ", and it must be mounted. If it was emptied on purpose, create the"
                             + " missing directory");
+        }
+    }
+
+    /// Throws if a directory has the timeline, but no trace of the last segment that the cluster
+    /// has recorded. Such a directory is a copy: each host has its own, or a missing mount has
+    /// uncovered an old one. Writing to it would spread the log over several places.
+    static void requireCurrent(ArchiveFolder timeline, ArchiveStatus.Log recorded)
+            throws IOException {
+        if (timeline.files().isDirectory()
+                && recorded.endsWithLastSegment()
+                && timeline.segmentsAfter(recorded.index() - 1).isEmpty()
+                && ArchivedTimeline.read(timeline).lastIndex() < recorded.index()) {
+            throw new IOException(
+                    "%s is an older copy of the timeline: all members must share the archive, and it must be mounted. If it was put back on purpose, delete its file \"%s\""
+                            .formatted(timeline.files().url(timeline.name()), ArchiveFiles.MARKER));
         }
     }
 
@@ -146,11 +166,12 @@ final class MemberArchiver implements ArchiveTask {
                 reportAccess(status, obstacle, true);
                 return;
             }
+            requireCurrent(timeline, status.log());
             if (hasGap(status) && !gateway.isDiverged()) {
                 fillGap(timeline, status.log().gapAfter(), monitor);
             }
             triedGapAfter = status.log().gapAfter();
-            report = report.withAccess("", false);
+            report = report.withAccess("", false).withRisk(files.risk(data));
             if (isAsked(status)) {
                 takeBackup(timeline, status.backup().request(), monitor);
             }
@@ -181,13 +202,14 @@ final class MemberArchiver implements ArchiveTask {
         }
         try {
             var end = StateDigest.of(gateway.store());
-            var _ =
+            var segment =
                     timeline.writeSegment(
                             log.entries(),
                             after,
                             end,
                             end.position().micros(),
                             _ -> monitor.transferred(0));
+            timeline.touch(IdleMark.after(segment).name());
             LOG.info("has archived the log entries after {}, which the leader lacked", after);
         } catch (EntriesGoneException e) {
             LOG.debug("this member cannot fill the archive's gap either", e);

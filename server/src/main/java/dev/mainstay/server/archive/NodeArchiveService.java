@@ -71,10 +71,15 @@ final class NodeArchiveService implements ArchiveService {
         }
         var problems = new ArrayList<String>();
         for (var member : gateway.membership().members()) {
-            var problem = state.report(member.id(), status.timeline()).problem();
-            if (!problem.isEmpty()) {
+            var report = state.report(member.id(), status.timeline());
+            if (!report.problem().isEmpty()) {
                 problems.add(
-                        "%s cannot use the archive: %s".formatted(member.id().name(), problem));
+                        "%s cannot use the archive: %s"
+                                .formatted(member.id().name(), report.problem()));
+            } else if (report.risk() != null) {
+                problems.add(
+                        "%s doubts that the archive will last: %s"
+                                .formatted(member.id().name(), report.risk()));
             }
         }
         if (!status.backup().problem().isEmpty()) {

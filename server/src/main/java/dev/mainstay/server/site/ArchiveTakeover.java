@@ -1,6 +1,7 @@
 package dev.mainstay.server.site;
 
 import com.google.common.net.HostAndPort;
+import dev.mainstay.consensus.EntriesGoneException;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.server.archive.folder.ArchiveReader;
@@ -106,9 +107,16 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
         if (index >= end) {
             return "";
         }
-        // A failure of this read is the cause that the operator needs.
-        var _ = archive.readAfter(new LogIndex(index), 1);
-        return "it is at log index %d, and the primary had reached %d".formatted(index, end);
+        var lag = "it is at log index %d, and the primary had reached %d".formatted(index, end);
+        try {
+            // A failure of this read is the cause that the operator needs.
+            return archive.readAfter(new LogIndex(index), 1).isEmpty()
+                    ? lag + ", but the next entry is not in the archive"
+                    : lag;
+        } catch (EntriesGoneException _) {
+            return lag
+                    + ". It must copy the newest base backup, and its journal says why it has not";
+        }
     }
 
     private ArchivePrimary primary() {

@@ -8,6 +8,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.server.archive.folder.ArchiveReader;
 import dev.mainstay.server.archive.folder.ArchivedTimeline;
 import dev.mainstay.server.archive.folder.LogPoint;
+import dev.mainstay.server.archive.folder.TimelineHistory;
 import dev.mainstay.server.archive.folder.TimelineTree;
 import dev.mainstay.server.archive.recovery.ArchiveRestore;
 import dev.mainstay.server.archive.recovery.ArchiveVerification;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -191,6 +193,46 @@ class ForkedTimelinesTest implements RecoveryProgress {
         assertThat(lastTimeline(NEWEST)).isEqualTo(rival.name());
         east.commitAndShip('y');
         assertRefused(NEWEST, "their clusters ran side by side");
+    }
+
+    @Test
+    void aLostSegment_doesNotTurnAnAmbiguousLsn_intoTheOtherTimelinesState() throws IOException {
+        var west = kept(east.copy());
+        east.commit('x');
+        var ambiguous = east.commitAndShip('y');
+        west.promote();
+        west.commitAndShip('b');
+        west.ship();
+        kept(west.copy()).promote();
+
+        west.timeline().delete(west.timeline().segmentsAfter(-1).getLast().name());
+        assertRefused(lsn(ambiguous), "may mean different states");
+    }
+
+    @Test
+    void aLostLinkToTheParent_doesNotTurnAnAmbiguousLsn_intoTheParentsState() throws IOException {
+        var restored = kept(east.copy());
+        var ambiguous = east.commitAndShip('x');
+        restored.restore(9, false);
+        restored.commitAndShip('b');
+
+        restored.timeline().delete(TimelineHistory.files(restored.timeline()).getLast());
+        assertRefused(lsn(ambiguous), "may mean different states");
+    }
+
+    @Test
+    void aClusterWhoseClockIsBehind_isNotTakenForOneThatHadStopped() throws IOException {
+        var west = kept(east.copy());
+        west.promote();
+        var beside = east.commitAndShip('x');
+        long error = TimeUnit.HOURS.toMicros(2);
+        clock.addAndGet(-error);
+        west.commitAndShip('b');
+        clock.addAndGet(error);
+        var later = east.commitAndShip('y');
+
+        assertRefused(time(beside), "may mean different states");
+        assertRefused(time(later), "may mean different states");
     }
 
     @Test

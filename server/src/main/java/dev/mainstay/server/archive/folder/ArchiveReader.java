@@ -10,6 +10,7 @@ import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,11 +66,20 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
         var files = ArchiveFiles.open(url, access);
         try {
             var chosen = FollowedTimeline.choose(TimelineTree.read(files), timeline, reached);
-            chosen.timeline().folder().checkAccess();
+            checkAccess(chosen.timeline().folder());
             return new ArchiveReader(chosen);
         } catch (IOException e) {
             files.close();
             throw e;
+        }
+    }
+
+    /// Like [ArchiveFolder#checkAccess], with a message that is more than a path.
+    private static void checkAccess(ArchiveFolder timeline) throws IOException {
+        try {
+            timeline.checkAccess();
+        } catch (NoSuchFileException e) {
+            throw new IOException(e.getMessage() + " is missing", e);
         }
     }
 
@@ -148,7 +158,7 @@ public final class ArchiveReader implements EntrySource, AutoCloseable {
         }
         if (listed.isEmpty()) {
             // An archive that is not mounted must not look like an idle cluster.
-            folder.checkAccess();
+            checkAccess(folder);
             reviewTimelines();
             return null;
         }

@@ -3,6 +3,7 @@ package dev.mainstay.server.archive.folder;
 import dev.mainstay.server.archive.folder.FolderListing.Gap;
 import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.TimelineHistory.Parent;
+import dev.mainstay.statemachine.mvcc.ClockJumps;
 import java.io.IOException;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -33,10 +34,12 @@ public record ArchivedTimeline(
         return parent == null ? name() : parent.root();
     }
 
-    /// Returns whether nothing is archived here. A leader that fails while it begins a timeline
+    /// Returns whether nothing was archived here. A leader that fails while it begins a timeline
     /// leaves such a one behind.
     public boolean isEmpty() {
-        return listing.segments().isEmpty() && listing.backups().isEmpty();
+        return listing.segments().isEmpty()
+                && listing.backups().isEmpty()
+                && listing.idleMarks().isEmpty();
     }
 
     /// Returns the positions of the base backups and of the segments' ends, in one measure.
@@ -53,6 +56,21 @@ public record ArchivedTimeline(
                 positions(LogPoint::index),
                 listing.gaps().stream().mapToLong(Gap::last),
                 listing.idleMarks().stream().mapToLong(IdleMark::index));
+    }
+
+    /// Returns whether the newest segments are missing, so that [#lastLsn] says too little.
+    public boolean hasLostItsEnd() {
+        long end = max(positions(LogPoint::index), listing.gaps().stream().mapToLong(Gap::last));
+        return listing.idleMarks().stream().anyMatch(mark -> mark.index() > end);
+    }
+
+    /// Returns whether the cluster's clock was ever far behind its commit times, so that
+    /// [#untilMicros] may say too little.
+    public boolean hasClockGoneBack() {
+        return listing.segments().stream()
+                .anyMatch(segment ->
+                        segment.untilMicros()
+                                < segment.end().micros() - ClockJumps.UNRECORDED_MICROS);
     }
 
     public long lastLsn() {

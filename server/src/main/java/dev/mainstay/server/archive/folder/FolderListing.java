@@ -24,9 +24,15 @@ public record FolderListing(
     }
 
     /// Says that the log still ended at `index` at a later time. An idle cluster replaces its mark
-    /// instead of adding segments.
+    /// instead of adding segments. A mark also follows each segment, because nothing else would
+    /// show that the archive has lost its newest segment.
     public record IdleMark(long index, long untilMicros) {
         static final String FOLDER = "idle";
+
+        public static IdleMark after(LogSegment segment) {
+            return new IdleMark(
+                    segment.last(), Math.max(segment.untilMicros(), segment.end().micros()));
+        }
 
         public String name() {
             return FOLDER + "/" + index + "-" + untilMicros;

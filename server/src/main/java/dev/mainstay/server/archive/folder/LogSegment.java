@@ -28,6 +28,12 @@ public record LogSegment(long first, LogPoint end, long untilMicros, long bytes)
                 : null;
     }
 
+    /// Returns whether a [#name] is that of a segment whose last entry is at `index`.
+    public static boolean endsAt(String name, long index) {
+        var segment = parse(name.substring(name.indexOf('/') + 1), 0);
+        return segment != null && segment.last() == index;
+    }
+
     /// Returns the file's name within its timeline.
     public String name() {
         return FOLDER + "/" + end.fileName() + "-from" + first + "-until" + untilMicros;

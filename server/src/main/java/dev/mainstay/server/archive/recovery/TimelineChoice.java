@@ -139,20 +139,32 @@ record TimelineChoice(
     /// Returns whether a timeline's cluster may have had a state at the target.
     ///
     /// @param isNewest whether the cluster may have gone on beyond what it has archived
-    private static boolean spans(
-            ArchivedTimeline timeline, RecoveryTarget target, boolean isNewest) {
+    private boolean spans(ArchivedTimeline timeline, RecoveryTarget target, boolean isNewest) {
         long value = target.value();
         if (target.kind() == Kind.TIME) {
-            return timeline.beganMicros() <= value && value <= timeline.untilMicros();
+            return timeline.beganMicros() <= value
+                    && (value <= timeline.untilMicros()
+                            || (timeline.hasClockGoneBack() && !isSupersededAt(timeline, value)));
         }
         var parent = timeline.parent();
-        return (parent == null
-                        ? timeline.positions(target::measure)
-                                .anyMatch(position -> position <= value)
-                        : value > target.measure(parent.fork()))
+        // A timeline that began beside others may have lost the file that names its parent.
+        boolean hasBegun =
+                parent == null
+                        ? !timeline.history().earlier().isEmpty()
+                                || timeline.positions(target::measure)
+                                        .anyMatch(position -> position <= value)
+                        : value > target.measure(parent.fork());
+        return hasBegun
                 && (isNewest
+                        || timeline.hasLostItsEnd()
                         || timeline.positions(target::measure)
                                 .anyMatch(position -> position >= value));
+    }
+
+    private boolean isSupersededAt(ArchivedTimeline timeline, long micros) {
+        return candidates.stream()
+                .anyMatch(
+                        other -> tree.supersedes(other, timeline) && other.beganMicros() <= micros);
     }
 
     private static boolean hasBegun(ArchivedTimeline timeline, RecoveryTarget target) {

@@ -101,6 +101,14 @@ public final class ArchiveFiles implements AutoCloseable {
         return url.bucket() == null;
     }
 
+    /// Returns why the archive is unlikely to last although it can be written; empty if there is no
+    /// such sign.
+    ///
+    /// @param data the node's data directory
+    public String risk(Path data) throws IOException {
+        return store.risk(data);
+    }
+
     /// Writes a file durably. Readers see all of the file or nothing. The first file of a top
     /// folder must be directly in that folder, as the [#MARKER] is.
     public void write(String name, Content content) throws IOException {

@@ -1,6 +1,7 @@
 package dev.mainstay.server.archive.store;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.sql.setting.MistypedDirectory;
 import dev.mainstay.support.BlockOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,6 +42,7 @@ final class DirectoryStore implements ObjectStore {
         var top = root.resolve(name.substring(0, name.indexOf('/')));
         if (folder.equals(top) && !Files.isDirectory(top)) {
             MountTable.ofThisHost().requireMounted(root);
+            requireNoTypo();
             create(root);
             create(top);
         }
@@ -58,6 +60,20 @@ final class DirectoryStore implements ObjectStore {
         } finally {
             Files.deleteIfExists(temporary);
         }
+    }
+
+    private void requireNoTypo() throws IOException {
+        var meant = Files.isDirectory(root) ? null : MistypedDirectory.findMeant(root);
+        if (meant != null) {
+            throw new IOException(
+                    "there is no directory %s; did you mean %s? If not, create it"
+                            .formatted(root, meant));
+        }
+    }
+
+    @Override
+    public String risk(Path data) throws IOException {
+        return MountTable.ofThisHost().risk(root, data);
     }
 
     /// Creates a directory if it is missing, but not its parent.

@@ -2,6 +2,7 @@ package dev.mainstay.server.archive.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -35,6 +36,11 @@ interface ObjectStore extends AutoCloseable {
 
     /// Deletes what writers that died more than a day ago have left below a top folder.
     void deleteUnfinished(String folder) throws IOException;
+
+    /// See [ArchiveFiles#risk].
+    default String risk(Path data) throws IOException {
+        return "";
+    }
 
     @Override
     void close();

@@ -51,6 +51,15 @@ final class S3Connection {
         AwsCredentials current() throws IOException;
     }
 
+    /// Carries a failure of the credentials' source through the SDK.
+    static final class NoCredentialsException extends UncheckedIOException {
+        private static final long serialVersionUID = 1;
+
+        NoCredentialsException(IOException cause) {
+            super(cause);
+        }
+    }
+
     private S3Connection() {}
 
     static S3Client open(ArchiveAccess access, Map<String, String> environment) throws IOException {
@@ -112,7 +121,7 @@ final class S3Connection {
         try {
             return credentials.current();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new NoCredentialsException(e);
         }
     }
 

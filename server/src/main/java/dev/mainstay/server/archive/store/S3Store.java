@@ -149,8 +149,11 @@ final class S3Store implements ObjectStore {
                             .strip());
         } catch (SdkException e) {
             throw new IOException(url + ": " + e.getMessage(), e);
-        } catch (UncheckedIOException e) {
+        } catch (S3Connection.NoCredentialsException e) {
             throw e.getCause();
+        } catch (UncheckedIOException e) {
+            throw new IOException(
+                    url + ": " + Objects.requireNonNull(e.getCause()).getMessage(), e);
         }
     }
 

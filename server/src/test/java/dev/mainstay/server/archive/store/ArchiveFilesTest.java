@@ -175,7 +175,8 @@ class ArchiveFilesTest {
         var line = "nas:/db " + share.toString().replace(" ", "\\040") + " nfs defaults 0 0";
         var fstab = Files.write(folder.resolve("fstab"), List.of("", "#x " + folder + " y", line));
         var mounts = Files.writeString(folder.resolve("mounts"), "/dev/a / ext4 rw 0 0");
-        var table = new MountTable(fstab, mounts);
+        var units = Files.createDirectory(folder.resolve("units"));
+        var table = new MountTable(fstab, units, mounts);
 
         for (var directory : List.of(share, share.resolve("a/b"), link.resolve("a"))) {
             assertThatThrownBy(() -> table.requireMounted(directory))
@@ -184,6 +185,45 @@ class ArchiveFilesTest {
         table.requireMounted(folder.resolve("the shared"));
         Files.writeString(mounts, line);
         table.requireMounted(link.resolve("a"));
+
+        var other = share.resolveSibling("other");
+        var unit =
+                Files.writeString(units.resolve("other.mount"), "[Mount]\nWhere=" + other + "\n");
+        assertThat(table.risk(other.resolve("a"), share))
+                .isEqualTo("%s is not mounted, although %s lists it", other, unit);
+    }
+
+    @Test
+    void aDirectory_inAContainersOwnLayer_isARisk_unlessTheDataAreThereToo() throws IOException {
+        var volume = Files.createDirectory(folder.toRealPath().resolve("volume"));
+        var mounts =
+                Files.write(
+                        folder.resolve("mounts"),
+                        List.of("overlay / overlay rw 0 0", "/dev/a " + volume + " ext4 rw 0 0"));
+        var table = new MountTable(folder.resolve("none"), folder.resolve("none"), mounts);
+
+        assertThat(table.risk(folder.resolve("archive"), volume)).contains("of type overlay");
+        assertThat(table.risk(folder.resolve("archive"), folder.resolve("data"))).isEmpty();
+        assertThat(table.risk(volume.resolve("archive"), volume.resolve("data"))).isEmpty();
+    }
+
+    @Test
+    void aDirectory_isNotCreated_oneTypingErrorAwayFromAnEmptyOne() throws IOException {
+        var meant = Files.createDirectory(folder.resolve("backups"));
+        for (var typed : List.of("backup", "bakcups", "Backups", "backupss")) {
+            assertThatThrownBy(() -> begin(typed)).hasMessageContaining("did you mean " + meant);
+            assertThat(folder.resolve(typed)).doesNotExist();
+        }
+        begin("another");
+        begin("backups");
+        begin("backups2");
+    }
+
+    private void begin(String directory) throws IOException {
+        try (var files =
+                ArchiveFiles.open("file://" + folder.resolve(directory), ArchiveAccess.DEFAULT)) {
+            files.write("t/" + ArchiveFiles.MARKER, _ -> {});
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ArchiveUrl;
+import dev.mainstay.sql.setting.MistypedDirectory;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.StandbyNames;
@@ -109,17 +110,22 @@ public final class AlterSystem {
         }
         var directory = new File(ArchiveUrl.parse(String.valueOf(value.text())).path());
         if (!directory.isDirectory()) {
-            var parent = directory.getParentFile();
             ddl.warn(
                     SqlState.WARNING,
-                    "directory \"%s\" does not exist, %s"
-                            .formatted(
-                                    directory,
-                                    parent != null && parent.isDirectory()
-                                            ? "and will be created"
-                                            : "and archiving fails until it is mounted or"
-                                                    + " created"));
+                    "directory \"%s\" does not exist, and %s"
+                            .formatted(directory, fateOf(directory)));
         }
+    }
+
+    private static String fateOf(File missing) {
+        var parent = missing.getParentFile();
+        if (parent == null || !parent.isDirectory()) {
+            return "archiving fails until it is mounted or created";
+        }
+        var meant = MistypedDirectory.findMeant(missing.toPath());
+        return meant == null
+                ? "will be created"
+                : "archiving fails until it is created; did you mean \"%s\"?".formatted(meant);
     }
 
     /// Refuses parameters that ALTER SYSTEM cannot set.
