@@ -34,6 +34,9 @@ public final class ClockComparison implements EntryClock {
     /// than their Raft ports.
     private static final Duration FIRST_WAIT = Duration.ofSeconds(10);
 
+    /// How long clocks that disagree at the start wait for the other voters to break their tie.
+    private static final Duration TIE_WAIT = Duration.ofSeconds(3);
+
     /// Reads another member's clocks.
     public interface Transport {
 
@@ -46,6 +49,9 @@ public final class ClockComparison implements EntryClock {
 
     /// The proposer's thread only.
     private @Nullable Deadline firstWait;
+
+    /// Runs from the first answers of a majority. Volatile: set by any thread that compares.
+    private volatile @Nullable Deadline tieWait;
 
     public ClockComparison(Gateway gateway, Transport transport) {
         this.gateway = gateway;
@@ -71,7 +77,13 @@ public final class ClockComparison implements EntryClock {
         var self = gateway.status().self();
         var others = voters.stream().filter(voter -> !voter.id().equals(self)).toList();
         var samples = List.copyOf(sample(others).values());
-        gateway.clock().agree(samples, voters.size(), others.size() < voters.size(), isCaughtUp);
+        int silent = others.size() - samples.size();
+        var wait = tieWait;
+        if (wait == null && silent * 2 < voters.size()) {
+            tieWait = Deadline.in(TIE_WAIT);
+        }
+        boolean mayGuess = isCaughtUp && (silent == 0 || (wait != null && wait.hasPassed()));
+        gateway.clock().agree(samples, voters.size(), others.size() < voters.size(), mayGuess);
     }
 
     private Map<Member, Sample> sample(List<Member> members) {
@@ -144,7 +156,7 @@ public final class ClockComparison implements EntryClock {
                     String.format(
                             Locale.ROOT,
                             "the clock is %.1f s behind the last commit time: AS OF and restores"
-                                + " need an LSN for the commits until %s",
+                                    + " need an LSN for the commits until %s",
                             ahead / 1e6,
                             end.truncatedTo(ChronoUnit.SECONDS)));
         }

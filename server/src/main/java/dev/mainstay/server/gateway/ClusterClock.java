@@ -185,8 +185,8 @@ public final class ClusterClock implements EntryClock {
     ///
     /// @param others the other voters that have answered
     /// @param isVoter whether this node's own clock counts
-    /// @param isCaughtUp whether the last applied entry is recent enough to break a tie
-    synchronized void agree(List<Sample> others, int voters, boolean isVoter, boolean isCaughtUp) {
+    /// @param mayGuess whether the last commit time may break a tie after the start
+    synchronized void agree(List<Sample> others, int voters, boolean isVoter, boolean mayGuess) {
         var own = ownSample();
         var samples = new ArrayList<>(others);
         if (isVoter) {
@@ -204,7 +204,7 @@ public final class ClusterClock implements EntryClock {
         } else if (known != null) {
             offset = median(samples, voters, known.offset);
         } else {
-            var guess = samples.size() * 2 > voters ? firstGuess(samples, isCaughtUp) : null;
+            var guess = samples.size() * 2 > voters ? firstGuess(samples, mayGuess) : null;
             if (guess == null) {
                 return;
             }
@@ -241,14 +241,14 @@ public final class ClusterClock implements EntryClock {
 
     /// Returns the offset that stands for the time so far after a start: the time of a member that
     /// knows it, or else the clock that is nearest to the last commit.
-    private @Nullable Long firstGuess(List<Sample> samples, boolean isCaughtUp) {
+    private @Nullable Long firstGuess(List<Sample> samples, boolean mayGuess) {
         for (var sample : samples) {
             if (sample.skew != null) {
                 return sample.low - sample.skew;
             }
         }
         long lastCommit = commitMicros.getAsLong() - monotonic();
-        return isCaughtUp
+        return mayGuess
                 ? samples.stream()
                         .map(Sample::low)
                         .min(Comparator.comparingLong(offset -> Math.abs(offset - lastCommit)))

@@ -17,7 +17,6 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
@@ -162,9 +161,12 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
                 return;
             }
             var period = timeout.plus(LATENESS);
-            var due = Instant.EPOCH.plus(before.untilMicros(), ChronoUnit.MICROS).plus(period);
+            var age =
+                    Duration.of(
+                            node.gateway.clock().micros() - before.untilMicros(),
+                            ChronoUnit.MICROS);
             var deadline =
-                    Deadline.in(Duration.between(Instant.now(), due))
+                    Deadline.in(period.minus(age))
                             .earlier(Deadline.in(period))
                             .earlier(Deadline.in(WATCH_MAX));
             while (!deadline.hasPassed()) {

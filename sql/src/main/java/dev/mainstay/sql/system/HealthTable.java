@@ -26,16 +26,7 @@ final class HealthTable {
                         .map(Node::name)
                         .collect(Collectors.joining(", "));
         var down = silent.isEmpty() ? "" : "; does not answer: " + silent;
-        var archive = cluster.archive();
-        var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
-        problems.addAll(SubscriptionTables.problems(request));
-        problems.addAll(request.env().session().slots().problems());
-        var up = all.stream().filter(Node::isUp).map(Node::name).toList();
-        problems.addAll(request.env().session().serverRows().jobProblems(up));
-        problems.addAll(cluster.clockProblems(up));
-        if (cluster.site() != Cluster.Site.STANDBY && lacksStandbys(request, all)) {
-            problems.add("commits wait for the members in synchronous_standby_names");
-        }
+        var problems = problems(request, cluster, all);
         String status;
         String detail;
         if (cluster.site() == Cluster.Site.FENCED) {
@@ -72,6 +63,20 @@ final class HealthTable {
                                         + problems.stream()
                                                 .map("; "::concat)
                                                 .collect(Collectors.joining())));
+    }
+
+    private static List<String> problems(SystemScan request, Cluster cluster, List<Node> all) {
+        var archive = cluster.archive();
+        var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
+        problems.addAll(SubscriptionTables.problems(request));
+        problems.addAll(request.env().session().slots().problems());
+        var up = all.stream().filter(Node::isUp).map(Node::name).toList();
+        problems.addAll(request.env().session().serverRows().jobProblems(up));
+        problems.addAll(cluster.clockProblems(up));
+        if (cluster.site() != Cluster.Site.STANDBY && lacksStandbys(request, all)) {
+            problems.add("commits wait for the members in synchronous_standby_names");
+        }
+        return problems;
     }
 
     private static boolean lacksStandbys(SystemScan request, List<Node> nodes) {

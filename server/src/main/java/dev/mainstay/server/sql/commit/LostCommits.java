@@ -33,7 +33,7 @@ public final class LostCommits {
     static List<Part> parts(Gateway gateway, List<AsyncCommitTracker.Pending> lost) {
         var parts = new ArrayList<Part>();
         var commits = new ArrayList<AsyncCommitTracker.Pending>();
-        var head = gateway.status().self().name() + SEPARATOR + micros() + "\n";
+        var head = gateway.status().self().name() + SEPARATOR + gateway.clock().micros() + "\n";
         var text = new StringBuilder(head);
         for (var pending : lost) {
             var line =
@@ -55,10 +55,6 @@ public final class LostCommits {
         return parts;
     }
 
-    private static long micros() {
-        return System.currentTimeMillis() * 1_000;
-    }
-
     private static Part part(
             Gateway gateway,
             int number,
@@ -66,7 +62,12 @@ public final class LostCommits {
             List<AsyncCommitTracker.Pending> commits) {
         var id = gateway.newId();
         // The id keeps names unique when two nodes notice a loss at the same time.
-        var name = name(micros()) + "." + HexFormat.of().toHexDigits(id.low()) + "." + number;
+        var name =
+                name(gateway.clock().micros())
+                        + "."
+                        + HexFormat.of().toHexDigits(id.low())
+                        + "."
+                        + number;
         var value = text.toString().getBytes(StandardCharsets.UTF_8);
         return new Part(new PutSetting(id, gateway.since(), name, value, null), commits);
     }
@@ -80,7 +81,7 @@ public final class LostCommits {
         var old = new ArrayList<PutSetting>();
         try (var view = gateway.store().openReadView()) {
             var stored = view.settings(PREFIX);
-            var first = name(micros() - LostCommit.KEPT_MICROS);
+            var first = name(gateway.clock().micros() - LostCommit.KEPT_MICROS);
             for (int i = 0; i < stored.size(); i++) {
                 var name = stored.get(i).name();
                 if (i < stored.size() - PARTS_MAX || name.compareTo(first) < 0) {
