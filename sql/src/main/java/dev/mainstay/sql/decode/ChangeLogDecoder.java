@@ -89,11 +89,18 @@ final class ChangeLogDecoder implements TransactionDecoder {
         if (key.equals(CatalogKeys.EPOCH)) {
             hasDdl = true;
         } else if (touched.isPut() && key.equals(ChangeLogKeys.head(catalogs.database))) {
-            log = new ChangeLogReader(HistoryReader.written(view, key, commit));
+            log = new ChangeLogReader(head(view, key));
         } else if (CatalogKeys.isDefinitionIn(catalogs.database, key)) {
             committed.put(key, touched.isPut() ? HistoryReader.written(view, key, commit) : null);
         }
         return true;
+    }
+
+    /// Returns the end of the transaction's log. In a busy database the next revision has replaced
+    /// it, and one read finds it where a search of the history takes about six.
+    private byte[] head(ReadView view, Key key) {
+        var replaced = view.history().ended(key, commit.revision() + 1);
+        return replaced != null ? replaced.value() : HistoryReader.written(view, key, commit);
     }
 
     @Override

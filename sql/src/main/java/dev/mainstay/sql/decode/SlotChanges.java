@@ -1,24 +1,20 @@
 package dev.mainstay.sql.decode;
 
+import dev.mainstay.sql.decode.plugin.MessageQueue;
+import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.decode.plugin.PluginOption;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.ReplicationSlots;
-import dev.mainstay.sql.spill.SpillMap;
-import dev.mainstay.sql.spill.TempFile;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
-import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.tuning.Thresholds;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SlotChanges {
 
     private static final long HEAP_BYTES = Thresholds.of(4 << 20, 600);
-    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
+    
 
     private SlotChanges() {}
 
@@ -39,8 +35,8 @@ public final class SlotChanges {
         for (int i = 0; i < request.options().size(); i += 2) {
             options.add(new PluginOption(request.options().get(i), request.options().get(i + 1)));
         }
-        // The session closes the map's files when the transaction ends.
-        var rows = new SpillMap(HEAP_BYTES, TempFile::ofSession);
+        // The session closes the store's file when the transaction ends.
+var rows = new RowStore(HEAP_BYTES);
         long uptoLsn = Math.min(request.uptoLsn(), source.transactions().store().lsn());
         try (var decoder = new LogicalDecoder(source, slot, 0, options)) {
             if (decoder.isBinary() && !request.isBinary()) {
@@ -50,21 +46,12 @@ public final class SlotChanges {
                                         slot.definition().plugin(),
                                         request.isPeek() ? "peek" : "get"));
             }
-            long count = 0;
+            
             while (!decoder.isAtEnd()) {
                 source.env().checkCancelled();
                 for (var message : decoder.read(uptoLsn, request.uptoRows())) {
-                    var data = message.bytes();
-                    var row =
-                            ByteBuffer.allocate(HEADER_BYTES + data.length)
-                                    .putLong(message.lsn())
-                                    .putInt(message.xid())
-                                    .put(data);
-                    rows.put(
-                            ByteBuffer.allocate(Long.BYTES).putLong(count++).array(),
-                            0,
-                            row.array());
-                }
+                    rows.add(row(message, request.isBinary()));
+}
             }
             if (!request.isPeek()) {
                 new SlotStore(source.transactions()).confirm(slot.name(), decoder.lsn(), false);
@@ -74,23 +61,29 @@ public final class SlotChanges {
                 Stream.of(Oids.PG_LSN, Oids.XID, request.isBinary() ? Oids.BYTEA : Oids.TEXT)
                         .map(Types::get)
                         .toList();
-        var cursor = rows.cursor(new byte[0], null, false);
-        return cursor.<@Nullable Object>iterator(key -> {
-            var row = Objects.requireNonNull(cursor.take(key, SpillMap.NEWEST)).value();
-            return record(types, Objects.requireNonNull(row), request.isBinary());
-        });
+        var reader = rows.read();
+        return new Iterator<@Nullable Object>() {
+            private long left = rows.size();
+
+            @Override
+            public boolean hasNext() {
+                return left > 0;
+            }
+
+            @Override
+            public Object next() {
+                left--;
+                return new PgRecord(Oids.RECORD, types, Objects.requireNonNull(reader.next()));
+            }
+        };
     }
 
-    private static PgRecord record(List<PgType> types, byte[] row, boolean isBinary) {
-        var header = ByteBuffer.wrap(row);
-        var data = Arrays.copyOfRange(row, HEADER_BYTES, row.length);
-        return new PgRecord(
-                Oids.RECORD,
-                types,
-                new @Nullable Object[] {
-                    header.getLong(),
-                    Integer.toUnsignedLong(header.getInt()),
-                    isBinary ? Bytes.wrap(data) : new String(data, StandardCharsets.UTF_8)
-                });
+    private static @Nullable Object[] row(MessageQueue.Message message, boolean isBinary) {
+        var data = message.bytes();
+        return new @Nullable Object[] {
+            message.lsn(),
+            Integer.toUnsignedLong(message.xid()),
+            isBinary ? Bytes.wrap(data) : new String(data, StandardCharsets.UTF_8)
+        };
     }
 }

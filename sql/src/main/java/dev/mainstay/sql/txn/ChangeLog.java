@@ -54,6 +54,9 @@ public final class ChangeLog {
     /// The revision in the last [ChangeRecord.Epoch]; negative if the next change needs one.
     private long epoch = -1;
 
+    /// The node's LSN before `epoch` was last read. While it stays, no row needs to read again.
+    private long epochLsn;
+
     ChangeLog(Transaction transaction) {
         this.transaction = transaction;
     }
@@ -89,13 +92,21 @@ public final class ChangeLog {
     /// Logs a change. Call it only if [#isOn].
     public void add(ChangeRecord change) {
         assert mode == Mode.ON;
+        long lsn = transaction.store().lsn();
+        if (epoch < 0 || lsn != epochLsn) {
+            epochLsn = lsn;
+            noteEpoch();
+        }
+        append(change);
+        changesEnd = length;
+    }
+
+    private void noteEpoch() {
         long newest = ReadSet.revision(transaction.store().record(Keyspace.CATALOG_EPOCH.bytes()));
         if (newest != epoch) {
             epoch = newest;
             append(new ChangeRecord.Epoch(newest));
         }
-        append(change);
-        changesEnd = length;
     }
 
     /// Logs a message. No lock makes the creator of a slot wait for it, so it turns the log on.

@@ -50,7 +50,10 @@ public final class MessageQueue {
     public record Message(long lsn, int xid, boolean isMetadata, List<ByteSlices> parts) {
 
         public byte[] bytes() {
-            long length = parts.stream().mapToLong(ByteSlices::length).sum();
+            long length = 0;
+for (var part : parts) {
+length += part.length();
+}
             NodeHeap.OF_PROCESS.need(length, 2);
             var all = ByteBuffer.allocate(Math.toIntExact(length));
             parts.forEach(part -> part.slices().get().forEach(all::put));
