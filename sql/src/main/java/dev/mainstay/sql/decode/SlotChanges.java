@@ -1,11 +1,11 @@
 package dev.mainstay.sql.decode;
 
-import dev.mainstay.sql.decode.plugin.MessageQueue;
-import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.StoredSlot;
+import dev.mainstay.sql.decode.plugin.MessageQueue;
 import dev.mainstay.sql.decode.plugin.PluginOption;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class SlotChanges {
 
     private static final long HEAP_BYTES = Thresholds.of(4 << 20, 600);
-    
 
     private SlotChanges() {}
 
@@ -36,7 +35,7 @@ public final class SlotChanges {
             options.add(new PluginOption(request.options().get(i), request.options().get(i + 1)));
         }
         // The session closes the store's file when the transaction ends.
-var rows = new RowStore(HEAP_BYTES);
+        var rows = new RowStore(HEAP_BYTES);
         long uptoLsn = Math.min(request.uptoLsn(), source.transactions().store().lsn());
         try (var decoder = new LogicalDecoder(source, slot, 0, options)) {
             if (decoder.isBinary() && !request.isBinary()) {
@@ -46,12 +45,12 @@ var rows = new RowStore(HEAP_BYTES);
                                         slot.definition().plugin(),
                                         request.isPeek() ? "peek" : "get"));
             }
-            
+
             while (!decoder.isAtEnd()) {
                 source.env().checkCancelled();
                 for (var message : decoder.read(uptoLsn, request.uptoRows())) {
                     rows.add(row(message, request.isBinary()));
-}
+                }
             }
             if (!request.isPeek()) {
                 new SlotStore(source.transactions()).confirm(slot.name(), decoder.lsn(), false);

@@ -51,9 +51,9 @@ public final class MessageQueue {
 
         public byte[] bytes() {
             long length = 0;
-for (var part : parts) {
-length += part.length();
-}
+            for (var part : parts) {
+                length += part.length();
+            }
             NodeHeap.OF_PROCESS.need(length, 2);
             var all = ByteBuffer.allocate(Math.toIntExact(length));
             parts.forEach(part -> part.slices().get().forEach(all::put));
