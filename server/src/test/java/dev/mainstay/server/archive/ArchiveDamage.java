@@ -66,12 +66,10 @@ final class ArchiveDamage {
             return "nothing";
         }
         var name = names.get((int) (place * names.size()));
-        var original = Files.readAllBytes(root.resolve(name));
         if (way >= 2 && mayVanish.test(name)) {
-            Files.delete(root.resolve(name));
-            damages.add(new Damage(name, original, null));
-            return "deletes " + name;
+            return delete(name);
         }
+        var original = Files.readAllBytes(root.resolve(name));
         int at = (int) (offset * original.length);
         var bytes = Arrays.copyOf(original, way == 0 ? at : original.length);
         if (way != 0) {
@@ -80,6 +78,13 @@ final class ArchiveDamage {
         Files.write(root.resolve(name), bytes);
         damages.add(new Damage(name, original, bytes));
         return "%s %s at byte %d".formatted(way == 0 ? "cuts off" : "flips", name, at);
+    }
+
+    /// Deletes a file, and says so.
+    String delete(String name) throws IOException {
+        damages.add(new Damage(name, Files.readAllBytes(root.resolve(name)), null));
+        Files.delete(root.resolve(name));
+        return "deletes " + name;
     }
 
     int count() {

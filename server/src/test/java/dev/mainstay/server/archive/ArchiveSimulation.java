@@ -165,6 +165,7 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
                 step();
             }
             heal();
+            loseTheNewestSegment();
         } catch (IOException | RuntimeException | AssertionError e) {
             throw new AssertionError(String.join("\n", journal) + "\n" + e, e);
         }
@@ -546,6 +547,16 @@ final class ArchiveSimulation implements RecoveryProgress, AutoCloseable {
         assertThat(restored == null ? -1 : restored.history.lastStep())
                 .as("the step that a healed archive reaches")
                 .isGreaterThanOrEqualTo(wanted);
+    }
+
+    /// Ends each life with the damage that is hardest to notice.
+    private void loseTheNewestSegment() throws IOException {
+        primary.commit(random);
+        observe(primary, primary::runLeader);
+        var name = primary.status().timeline() + "/" + primary.status().log().last();
+        note(damage.delete(name));
+        var _ = restore(null, RecoveryTarget.NEWEST);
+        var _ = tryPromotion();
     }
 
     @Override
