@@ -112,6 +112,12 @@ class Host:
     def inside(self, *command):
         return run('ip', 'netns', 'exec', self.id, *command, env=IMAGE_ENVIRONMENT)
 
+    def execute(self, *command):
+        """Runs a command in the first container, as `kubectl exec` does."""
+        process = run('pgrep', '--parent', self.containers[0].pid)
+        return run('nsenter', '--target', process, '--net', '--pid', '--root', '--wd=/', '--setuid', USER, '--setgid', USER, *command,
+                   env=IMAGE_ENVIRONMENT)
+
     def await_log(self, text):
         eventually(f'{self.name} says: {text}', lambda: text in self.log_file.read_text())
 

@@ -39,6 +39,13 @@ archive:
   # Options of `mainstay restore`, such as --target-time=2026-01-31T12:00:00Z.
   restoreOptions: ""
 
+# Makes the nodes a standby cluster if none of them has data. It needs existingSecret and user, with the primary's values.
+standbyOf:
+  # The names of the primary's pods: [east-0.east-nodes.NAMESPACE.svc.cluster.local, …].
+  peers: []
+  # In place of the peers: follow only the primary's archive, which archive.url or archive.claim names.
+  archive: false
+
 storage:
   size: 20Gi
   className: ""

@@ -14,6 +14,10 @@ if [ ${#peers[@]} -gt 0 ]; then
   [ -n "$address" ] || fail "MAINSTAY_PEERS does not name this host, $name: set the container's host name, or ADDRESS"
   [ -n "${MAINSTAY_SECRET:-}" ] || fail "MAINSTAY_PEERS needs MAINSTAY_SECRET or MAINSTAY_SECRET_FILE"
 fi
+if [ -n "${MAINSTAY_STANDBY_OF:-}" ]; then
+  [ ${#peers[@]} -gt 0 ] || fail "MAINSTAY_STANDBY_OF needs MAINSTAY_PEERS, even for a single node"
+  [ "${MAINSTAY_RESTORE:-false}" != true ] || fail "set MAINSTAY_STANDBY_OF or MAINSTAY_RESTORE, not both"
+fi
 
 is_first_peer() { [[ ${#peers[@]} -eq 0 || ${peers[0],,}: == "${address,,}":* ]]; }
 
@@ -29,6 +33,7 @@ write_config() {
       (umask 077 && printf %s "$MAINSTAY_SECRET" >/tmp/cluster.secret)
       # Only create.sh creates a cluster, so that none exists without its password and scripts.
       settings cluster.peers "${peers[*]}" cluster.secret_file /tmp/cluster.secret cluster.create false
+      [ -z "${MAINSTAY_STANDBY_OF:-}" ] || settings cluster.standby_of "${MAINSTAY_STANDBY_OF//[$'\r\n']/ }"
     fi
     local method=${POSTGRES_HOST_AUTH_METHOD:-scram-sha-256}
     [ "$method" != trust ] || say "warning: anyone who reaches the SQL port gets in without a password"

@@ -10,7 +10,8 @@ spec:
     - {name: sql, port: 5432}
     - {name: grpc, port: 7401}
     - {name: https, port: 7403}
-{{- $reader := gt (int .Values.replicas) 1 | ternary "follower" "leader" }}
+{{- /* A single node serves the reads, whether it leads or is a standby. */}}
+{{- $reader := gt (int .Values.replicas) 1 | ternary "follower" "" }}
 {{- range $suffix, $role := dict "-write" "leader" "-read" $reader }}
 ---
 apiVersion: v1
@@ -19,7 +20,9 @@ kind: Service
 spec:
   selector:
     {{- include "mainstay.selector" $ | nindent 4 }}
-    mainstay/role: {{ $role }}
+    {{- with $role }}
+    mainstay/role: {{ . }}
+    {{- end }}
   ports:
     - {name: sql, port: 5432}
 {{- end }}

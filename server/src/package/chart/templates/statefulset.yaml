@@ -2,6 +2,14 @@
 {{- $secret := .Values.existingSecret | default $name }}
 {{- $archive := .Values.archive }}
 {{- if and $archive.url $archive.claim }}{{ fail "set archive.url or archive.claim, not both" }}{{ end }}
+{{- $archiveUrl := $archive.claim | empty | ternary $archive.url "file:///archive" }}
+{{- /* After `helm upgrade --reuse-values` from an earlier chart, there is no value standbyOf. */}}
+{{- $standby := .Values.standbyOf | default dict }}
+{{- if and $standby.peers $standby.archive }}{{ fail "set standbyOf.peers or standbyOf.archive, not both" }}{{ end }}
+{{- if and $standby.archive (not $archiveUrl) }}{{ fail "standbyOf.archive needs archive.url or archive.claim" }}{{ end }}
+{{- $primary := $standby.archive | empty | ternary (join "," $standby.peers) $archiveUrl }}
+{{- if and $primary $archive.restore }}{{ fail "set standbyOf or archive.restore, not both" }}{{ end }}
+{{- if and $primary (not .Values.existingSecret) }}{{ fail "standbyOf needs existingSecret, with a copy of the primary's secret" }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "mainstay.metadata" (list . "") }}
@@ -52,8 +60,8 @@ spec:
           image: {{ .Values.image | quote }}
           args:
             - postgres
-            {{- if or $archive.url $archive.claim }}
-            - {{ print "--ha.archive=" ($archive.url | default "file:///archive") | quote }}
+            {{- if $archiveUrl }}
+            - {{ print "--ha.archive=" $archiveUrl | quote }}
             {{- end }}
             {{- range $key, $value := .Values.parameters }}
             - {{ print "--" $key "=" (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
@@ -63,6 +71,9 @@ spec:
             - name: MAINSTAY_PEERS
               value: {{ include "mainstay.pods" (list . (printf ".%s-nodes.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain)) }}
             - {name: MAINSTAY_SECRET, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: cluster-secret}}}
+            {{- with $primary }}
+            - {name: MAINSTAY_STANDBY_OF, value: {{ quote . }}}
+            {{- end }}
             - {name: MAINSTAY_MARKER, value: /marker/created}
             - {name: MAINSTAY_RESTORE, value: {{ $archive.restore | quote }}}
             - {name: MAINSTAY_RESTORE_OPTIONS, value: {{ $archive.restoreOptions | quote }}}

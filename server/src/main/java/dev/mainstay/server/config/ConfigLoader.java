@@ -117,7 +117,7 @@ public final class ConfigLoader {
             throws BadConfig {
         try {
             var loader = new ConfigLoader(folder);
-            loader.readAll(PeerSettings.joinList(raw.resolve()), plain, warnings);
+            loader.readAll(PeerSettings.joinLists(raw.resolve()), plain, warnings);
             return loader;
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new BadConfig(firstLine(e));
@@ -267,12 +267,12 @@ public final class ConfigLoader {
     }
 
     private PeerSettings cluster() throws BadConfig {
-        int port = small("cluster.discovery_port");
-        return new PeerSettings(
-                PeerSettings.parse(has("cluster.peers") ? text("cluster.peers") : "", port),
-                port,
+        return PeerSettings.of(
+                has("cluster.peers") ? text("cluster.peers") : "",
+                small("cluster.discovery_port"),
                 file("cluster.secret_file"),
-                text("cluster.create").equals("true"));
+                text("cluster.create").equals("true"),
+                has("cluster.standby_of") ? text("cluster.standby_of") : "");
     }
 
     private ArchiveAccess archive() throws BadConfig {

@@ -16,16 +16,65 @@ import org.jspecify.annotations.Nullable;
 /// @param peers the discovery ports of all nodes; empty if the members are added by hand
 /// @param port this node's discovery port
 /// @param mayCreate whether the first peer may create a cluster when all peers are empty
+/// @param primaryPeers the discovery ports of the primary, if the peers begin as its standby
+/// @param primaryArchive the URL of the primary's archive, if the peers begin as its standby
 public record PeerSettings(
-        List<HostAndPort> peers, int port, @Nullable Path secretFile, boolean mayCreate) {
+        List<HostAndPort> peers,
+        int port,
+        @Nullable Path secretFile,
+        boolean mayCreate,
+        List<HostAndPort> primaryPeers,
+        @Nullable String primaryArchive) {
+
+    private static final String PEERS = "cluster.peers";
+    private static final String STANDBY_OF = "cluster.standby_of";
+    private static final String HOSTS = "[A-Za-z0-9.:,\\s\\[\\]-]+";
+    private static final String ARCHIVE = "(s3|file):/.+";
 
     public PeerSettings {
         peers = List.copyOf(peers);
+        primaryPeers = List.copyOf(primaryPeers);
     }
 
-    /// Turns `cluster.peers = [a, b]` into the text `"a,b"`.
-    static Config joinList(Config config) {
-        var key = "cluster.peers";
+    /// @param peers the value of `cluster.peers`, or empty
+    /// @param standbyOf the value of `cluster.standby_of`, or empty
+    static PeerSettings of(
+            String peers, int port, @Nullable Path secretFile, boolean mayCreate, String standbyOf)
+            throws BadConfig {
+        var own = parse(PEERS, peers, port);
+        var archive = standbyOf.matches(ARCHIVE) ? standbyOf : null;
+        var primary = parse(STANDBY_OF, archive == null ? standbyOf : "", port);
+        if (!standbyOf.isEmpty() && archive == null && primary.isEmpty()) {
+            throw new BadConfig("cluster.standby_of names no primary");
+        }
+        if (!standbyOf.isEmpty() && own.isEmpty()) {
+            throw new BadConfig(
+                    "cluster.standby_of needs cluster.peers. Without peers, use the option"
+                            + " --standby-of");
+        }
+        if (primary.stream().anyMatch(own::contains)) {
+            throw new BadConfig(
+                    "cluster.standby_of must name the other site, and names one of cluster.peers");
+        }
+        return new PeerSettings(own, port, secretFile, mayCreate, primary, archive);
+    }
+
+    /// Returns whether empty peers begin as a standby cluster.
+    public boolean beginsAsStandby() {
+        return primaryArchive != null || !primaryPeers.isEmpty();
+    }
+
+    /// Returns `cluster.standby_of` in one spelling; empty if it is not set.
+    public String standbyOf() {
+        return primaryArchive != null ? primaryArchive : Joiner.on(',').join(primaryPeers);
+    }
+
+    /// Turns each list of hosts, such as `cluster.peers = [a, b]`, into the text `"a,b"`.
+    static Config joinLists(Config config) {
+        return joinList(joinList(config, PEERS), STANDBY_OF);
+    }
+
+    private static Config joinList(Config config, String key) {
         return config.hasPath(key) && config.getAnyRef(key) instanceof List<?> peers
                 ? config.withValue(
                         key,
@@ -35,8 +84,9 @@ public record PeerSettings(
                 : config;
     }
 
-    /// Parses the value of `cluster.peers`, in which commas or blanks separate the peers.
-    static List<HostAndPort> parse(String text, int defaultPort) throws BadConfig {
+    /// Parses the value of a setting in which commas or blanks separate the peers.
+    private static List<HostAndPort> parse(String key, String text, int defaultPort)
+            throws BadConfig {
         var peers = new ArrayList<HostAndPort>();
         for (var entry : Splitter.onPattern("[,\\s]").omitEmptyStrings().split(text)) {
             try {
@@ -44,11 +94,11 @@ public record PeerSettings(
                         HostAndPort.fromString(entry.toLowerCase(Locale.ROOT))
                                 .withDefaultPort(defaultPort);
                 if (peers.contains(peer)) {
-                    throw new BadConfig("cluster.peers names " + entry + " twice");
+                    throw new BadConfig(key + " names " + entry + " twice");
                 }
                 peers.add(peer);
             } catch (IllegalArgumentException _) {
-                throw new BadConfig("cluster.peers: " + entry + " is not HOST or HOST:PORT");
+                throw new BadConfig(key + ": " + entry + " is not HOST or HOST:PORT");
             }
         }
         return peers;
@@ -57,10 +107,8 @@ public record PeerSettings(
     static List<NodeSetting> settings() {
         return List.of(
                 new NodeSetting(
-                        "cluster.peers",
-                        new SettingType.Text(
-                                "[A-Za-z0-9.:,\\s\\[\\]-]+",
-                                "HOST or HOST:PORT, separated by commas"),
+                        PEERS,
+                        new SettingType.Text(HOSTS, "HOST or HOST:PORT, separated by commas"),
                         null,
                         "members are added by hand",
                         "The advertise.host of every node, in the same order on all nodes. The"
@@ -85,6 +133,16 @@ public record PeerSettings(
                         "true",
                         "true",
                         "Lets the first peer create a new cluster when every peer answers that it"
-                                + " has no data."));
+                                + " has no data."),
+                new NodeSetting(
+                        STANDBY_OF,
+                        new SettingType.Text(
+                                HOSTS + "|" + ARCHIVE,
+                                "HOST or HOST:PORT, separated by commas, or the URL of an archive"),
+                        null,
+                        "none",
+                        "The cluster.peers of a primary that has the same secret, or the URL of its"
+                            + " archive. If no peer has data, the peers become its standby, and"
+                            + " never create a new cluster."));
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.server.discovery;
 
+import com.google.common.base.Strings;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.net.HostAndPort;
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /// replaced the cluster of a node with data. One thread uses it.
 ///
 /// Only the first of the peers creates a cluster, and only when **every** other peer answers that
-/// it is empty and has the same list. A majority would not do: the silent peer may hold the only
-/// copy of the data.
+/// it is empty and has the same settings. A majority would not do: the silent peer may hold the
+/// only copy of the data.
 public final class Discovery implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
@@ -48,7 +49,16 @@ public final class Discovery implements AutoCloseable {
     }
 
     /// A peer that has data.
-    public record Member(HostAndPort discoveryAddress, String grpcAddress) {}
+    ///
+    /// @param authority differs between nodes whose certificate authorities differ
+    public record Member(HostAndPort discoveryAddress, String grpcAddress, String authority) {
+        private Member(HostAndPort peer, DiscoveryPort.Answer answer) {
+            this(
+                    peer,
+                    HostAndPort.fromParts(answer.host(), answer.grpcPort()).toString(),
+                    Strings.nullToEmpty(answer.authority()));
+        }
+    }
 
     /// What the other peers have answered.
     ///
@@ -63,6 +73,9 @@ public final class Discovery implements AutoCloseable {
     /// The reasons for waiting that were logged lately.
     private final Cache<String, Boolean> logged =
             CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
+
+    /// The [Member#authority] from which this start has got a certificate.
+    private @Nullable String certifiedBy;
 
     /// Checks the settings, and opens the discovery port.
     public Discovery(NodeConfig config, EmptyCheck directory) throws BadConfig, IOException {
@@ -95,7 +108,7 @@ public final class Discovery implements AutoCloseable {
             if (!survey.members.isEmpty() || survey.obstacles.isEmpty()) {
                 return survey.members;
             }
-            pause(String.join("; ", survey.obstacles));
+            pause("peers", String.join("; ", survey.obstacles));
         }
     }
 
@@ -107,13 +120,12 @@ public final class Discovery implements AutoCloseable {
             try {
                 var answer = ask(peer, "");
                 if (!answer.isEmpty()) {
-                    members.add(
-                            new Member(
-                                    peer,
-                                    HostAndPort.fromParts(answer.host(), answer.grpcPort())
-                                            .toString()));
+                    members.add(new Member(peer, answer));
                 } else if (!answer.peers().equals(peers.toString())) {
                     obstacles.add(peer + " has other peers: " + answer.peers());
+                } else if (!Strings.nullToEmpty(answer.standbyOf())
+                        .equals(config.cluster().standbyOf())) {
+                    obstacles.add(peer + " has another cluster.standby_of");
                 }
             } catch (IOException e) {
                 obstacles.add(peer + ": " + reason(e));
@@ -127,6 +139,30 @@ public final class Discovery implements AutoCloseable {
                             + " the volumes mounted?");
         }
         return new Survey(members, obstacles);
+    }
+
+    /// Returns the nodes of `cluster.standby_of` that have data.
+    ///
+    /// @throws IOException with the reason for each node, if there is none
+    public List<Member> findPrimary() throws IOException {
+        var members = new ArrayList<Member>();
+        var failures = new ArrayList<String>();
+        for (var peer : config.cluster().primaryPeers()) {
+            try {
+                var answer = ask(peer, "");
+                if (answer.isEmpty()) {
+                    failures.add(peer + " has no data yet");
+                } else {
+                    members.add(new Member(peer, answer));
+                }
+            } catch (IOException e) {
+                failures.add(peer + ": " + reason(e));
+            }
+        }
+        if (members.isEmpty()) {
+            throw new IOException(String.join("; ", failures));
+        }
+        return members;
     }
 
     /// Returns a peer on which a recovery has replaced `cluster`, if one answers soon.
@@ -159,13 +195,18 @@ public final class Discovery implements AutoCloseable {
     private static String reason(IOException failure) {
         return switch (failure) {
             case UnknownHostException _ -> "the name is not known yet";
-            case EOFException _ -> "it hung up, probably because it has another secret";
+            case EOFException _ ->
+                    "it hung up, probably because it has another secret, or is no discovery port";
             default -> String.valueOf(failure.getMessage());
         };
     }
 
-    /// Gets this node's certificate from a member, if the cluster has its own authority.
+    /// Gets this node's certificate from a member, if the cluster has its own authority and the
+    /// node needs a certificate from it.
     public void fetchCertificate(Member member) throws IOException {
+        if (config.security().certificate() != null || member.authority.equals(certifiedBy)) {
+            return;
+        }
         var keys = CertificateAuthority.newKeys();
         var answer =
                 ask(
@@ -180,6 +221,7 @@ public final class Discovery implements AutoCloseable {
                     CertificateAuthority.adopt(
                             config.directory(), answer.certificates(), keys.getPrivate());
         }
+        certifiedBy = member.authority;
     }
 
     private DiscoveryPort.Answer ask(HostAndPort peer, String publicKey) throws IOException {
@@ -193,7 +235,8 @@ public final class Discovery implements AutoCloseable {
             if (!answer.host().equalsIgnoreCase(peer.getHost())) {
                 throw new IOException(answer.host() + " has answered in its place");
             }
-            if (answer.name().equals(config.name())) {
+            // Two sites may use the same names.
+            if (answer.name().equals(config.name()) && config.cluster().peers().contains(peer)) {
                 throw new IOException("it has the same node.name as this node");
             }
             return answer;
@@ -201,9 +244,9 @@ public final class Discovery implements AutoCloseable {
     }
 
     /// Sleeps before the next attempt, and logs each reason once a minute.
-    public void pause(String reason) throws InterruptedException {
+    public void pause(String awaited, String reason) throws InterruptedException {
         if (logged.asMap().putIfAbsent(reason, true) == null) {
-            LOG.warn("waits for its peers: {}", reason);
+            LOG.warn("waits for its {}: {}", awaited, reason);
         }
         Thread.sleep(PAUSE);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.server.discovery;
 
+import com.google.common.hash.Hashing;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.CertificateAuthority;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,8 @@ final class DiscoveryPort implements AutoCloseable {
     /// @param host the answering node's `advertise.host`
     /// @param peers its `cluster.peers`
     /// @param certificates by file name; empty unless they were requested and could be issued
+    /// @param standbyOf its `cluster.standby_of`; null from a node of release 0.3
+    /// @param authority a hash of its certificate authority; null from a node of release 0.3
     /// @param replaced see [ReplacedClusters]; null from a node of release 0.3
     record Answer(
             String name,
@@ -41,6 +45,8 @@ final class DiscoveryPort implements AutoCloseable {
             boolean isEmpty,
             boolean hasAuthority,
             Map<String, String> certificates,
+            @Nullable String standbyOf,
+            @Nullable String authority,
             @Nullable List<String> replaced) {}
 
     private final NodeConfig config;
@@ -102,6 +108,7 @@ final class DiscoveryPort implements AutoCloseable {
     private Answer answer(Request request, String from) throws IOException {
         boolean isEmpty = directory.isEmpty();
         var authority = CertificateAuthority.open(config.directory());
+        boolean hasAuthority = CertificateAuthority.isIn(config.directory());
         Map<String, String> issued = Map.of();
         if (!isEmpty && !request.publicKey.isEmpty() && authority.hasKeys()) {
             issued =
@@ -122,8 +129,14 @@ final class DiscoveryPort implements AutoCloseable {
                 config.advertise().grpcPort(),
                 config.cluster().peers().toString(),
                 isEmpty,
-                CertificateAuthority.isIn(config.directory()),
+                hasAuthority,
                 issued,
+                config.cluster().standbyOf(),
+                hasAuthority
+                        ? Hashing.sha256()
+                                .hashString(authority.keys().certificates(), StandardCharsets.UTF_8)
+                                .toString()
+                        : "",
                 ReplacedClusters.in(config.directory()));
     }
 

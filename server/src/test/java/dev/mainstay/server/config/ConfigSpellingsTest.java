@@ -56,6 +56,22 @@ class ConfigSpellingsTest {
     }
 
     @Test
+    void thePrimaryOfAStandby_isOtherPeers_orAnArchive() throws Exception {
+        var standby = "cluster.peers = [a]\ncluster.standby_of = ";
+        assertThat(load(standby + "[B, c:1]").cluster().primaryPeers())
+                .hasToString("[b:7404, c:1]");
+        assertThat(load(standby + "s3://bucket/db").cluster().primaryArchive())
+                .isEqualTo("s3://bucket/db");
+        assertThatThrownBy(() -> load(standby + "[b, a]"))
+                .hasMessageContaining("must name the other site");
+        assertThatThrownBy(() -> load(standby + "','")).hasMessageContaining("names no primary");
+        assertThatThrownBy(() -> load(standby + "[]")).isInstanceOf(BadConfig.class);
+        assertThatThrownBy(() -> load(standby + "https://b/c")).isInstanceOf(BadConfig.class);
+        assertThatThrownBy(() -> load("cluster.standby_of = b"))
+                .hasMessageContaining("needs cluster.peers");
+    }
+
+    @Test
     void unquotedValues_meanWhatTheySay() throws Exception {
         assertDirectory("node.directory = /srv//data", "/srv/data");
         assertDirectory("node.directory = /srv//data  // a comment", "/srv/data");

@@ -44,7 +44,8 @@ class NodeSettingsTest {
 
     @Test
     void everySettingThatIsSet_changesTheConfiguration() throws BadConfig {
-        var before = load(Map.of("node.name", "n0"));
+        var usual = Map.<String, Object>of("node.name", "n0", "cluster.peers", "db1");
+        var before = load(usual);
         var values =
                 Map.ofEntries(
                         Map.entry("node.name", "other"),
@@ -65,6 +66,7 @@ class NodeSettingsTest {
                         Map.entry("cluster.peers", "db1,db2"),
                         Map.entry("cluster.secret_file", "secret"),
                         Map.entry("cluster.create", "false"),
+                        Map.entry("cluster.standby_of", "db4"),
                         Map.entry("archive.s3.endpoint", "http://127.0.0.1:9000"),
                         Map.entry("archive.s3.region", "eu-west-1"),
                         Map.entry("archive.s3.path_style", "false"),
@@ -76,8 +78,7 @@ class NodeSettingsTest {
                         Map.entry("security.hba_file", "pg_hba.conf"),
                         Map.entry("security.tls.required", "false"));
         for (var setting : NodeSettings.all().values()) {
-            var changed = new HashMap<String, Object>();
-            changed.put("node.name", "n0");
+            var changed = new HashMap<>(usual);
             changed.put(
                     setting.key(),
                     setting.kind() instanceof SettingType.Text

@@ -28,6 +28,9 @@ class DiscoveryTest {
     private final List<Integer> ports = List.of(FreePorts.one(), FreePorts.one(), FreePorts.one());
     private final List<Discovery> opened = new ArrayList<>();
 
+    /// Further settings of the nodes that are opened from now on.
+    private Map<String, String> further = Map.of();
+
     DiscoveryTest(@TempDir Path folder) {
         this.folder = folder;
     }
@@ -57,7 +60,10 @@ class DiscoveryTest {
                         Files.writeString(folder.resolve("secret"), secret).toString());
         opened.add(
                 new Discovery(
-                        ConfigLoader.load(ConfigFactory.parseMap(settings), folder),
+                        ConfigLoader.load(
+                                ConfigFactory.parseMap(further)
+                                        .withFallback(ConfigFactory.parseMap(settings)),
+                                folder),
                         () -> isEmpty));
         return opened.getLast();
     }
@@ -96,6 +102,42 @@ class DiscoveryTest {
                 .asString()
                 .contains("other peers");
         assertThat(rival.survey(true).obstacles()).hasSize(2);
+    }
+
+    @Test
+    void theFirstPeer_createsNoPrimary_forPeersThatAreToBeAStandby() throws Exception {
+        var first = empty(0);
+        empty(1);
+        further = Map.of("cluster.standby_of", "file:///archive");
+        empty(2);
+
+        assertThat(first.survey(true).obstacles())
+                .singleElement()
+                .asString()
+                .contains("another cluster.standby_of");
+    }
+
+    @Test
+    void aStandby_findsOnlyThePrimarysNodesThatHaveData_whateverTheirNames() throws Exception {
+        CertificateAuthority.create(folder.resolve("n2"));
+        var primary = ports.subList(1, 3);
+        further =
+                Map.of(
+                        "cluster.standby_of",
+                        "127.0.0.1:%d, 127.0.0.1:%d".formatted(primary.toArray()));
+        var standby = open(0, SECRET, ports.subList(0, 1), true);
+        further = Map.of("node.name", "n0");
+        open(1, SECRET, primary, true);
+        assertThatThrownBy(standby::findPrimary).hasMessageContaining("has no data yet");
+
+        open(2, SECRET, primary, false);
+        var found = standby.findPrimary();
+        assertThat(found)
+                .extracting(member -> member.discoveryAddress().getPort())
+                .containsExactly(ports.get(2));
+        standby.fetchCertificate(found.getFirst());
+        standby.fetchCertificate(found.getFirst());
+        assertThat(folder.resolve("n2/tls/issued").toFile().list()).hasSize(1);
     }
 
     @Test

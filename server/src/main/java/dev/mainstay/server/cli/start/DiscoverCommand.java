@@ -33,7 +33,8 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws BadConfig, IOException, InterruptedException {
         var config = ConfigLoader.load(file);
-        if (hasCluster(config)) {
+        // A standby is created by the node itself, and needs no preparation.
+        if (config.cluster().beginsAsStandby() || hasCluster(config)) {
             Terminal.print("start");
         } else {
             Terminal.print(hasBackup(config) ? "restore" : "create");

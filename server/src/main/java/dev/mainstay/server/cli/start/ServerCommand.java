@@ -160,18 +160,27 @@ public final class ServerCommand implements Callable<Integer> {
     private void runWithPeers(NodeConfig loaded)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         if (isFirst || join != null || standbyOf != null || user != null) {
-            throw new CommandFailure("with cluster.peers, server takes no option but --config");
+            throw new CommandFailure(
+                    "with cluster.peers, server takes no option but --config"
+                            + (standbyOf == null ? "" : ": set cluster.standby_of"));
         }
         try (var discovery = new Discovery(loaded, () -> isNew(loaded))) {
             var joining = new PeerJoin(discovery, starter, loaded);
+            if (!isNew(loaded) && loaded.cluster().beginsAsStandby()) {
+                LoggerFactory.getLogger(ServerCommand.class)
+                        .info(
+                                "cluster.standby_of counts only while no peer has data: see"
+                                    + " mainstay site status");
+            }
             if (isNew(loaded) && !joining.prepare()) {
                 OwnCertificates.createAuthority(loaded, true);
                 create(OwnCertificates.use(loaded));
             }
             var watch = new SuccessorWatch(discovery, loaded.directory());
             watch.check();
-            joining.finish(start(OwnCertificates.use(loaded)));
+            var self = start(OwnCertificates.use(loaded));
             try {
+                joining.finish(self);
                 watch.run();
             } catch (CommandFailure e) {
                 // An orderly stop would let the node acknowledge further writes.

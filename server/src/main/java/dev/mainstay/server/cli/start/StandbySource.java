@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The primary that `--standby-of` names.
+/// The primary that `--standby-of` or `cluster.standby_of` names.
 ///
 /// @param sources gRPC addresses of its nodes, or its archive
 public record StandbySource(long cluster, List<String> sources) {
@@ -51,6 +51,16 @@ public record StandbySource(long cluster, List<String> sources) {
             }
         }
         throw new CommandFailure(String.join("; ", failures));
+    }
+
+    /// Returns the id of a node's cluster, and fails unless that cluster is the primary now. A
+    /// fenced cluster could not record its standby.
+    static long writingCluster(RemoteAdmin remote) throws CommandFailure {
+        var probe = probe(remote);
+        if (probe != null && (probe.isStandby() || probe.fence() != 0)) {
+            throw new CommandFailure(remote + " belongs to a standby or a fenced cluster");
+        }
+        return check(remote.toString(), probe).cluster();
     }
 
     /// Asks again for a while, because a new cluster takes a few seconds to choose its format.
