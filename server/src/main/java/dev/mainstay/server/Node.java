@@ -26,6 +26,7 @@ import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.site.RoleChange;
+import dev.mainstay.server.site.SuccessorWatch;
 import dev.mainstay.server.sql.SqlAccounts;
 import dev.mainstay.server.sql.SqlServer;
 import dev.mainstay.server.sql.remote.LeaderLink;
@@ -134,6 +135,7 @@ public final class Node implements AutoCloseable {
     ///   a [RoleChange]. It must not block
     static Node start(NodeConfig config, Runnable restart)
             throws IOException, CannotStartException {
+        SuccessorWatch.checkMarker(config.directory());
         RoleChange.finish(config.directory());
         var identity = Identity.claim(config.directory());
         if (config.group() != 0 && config.group() != identity.group()) {

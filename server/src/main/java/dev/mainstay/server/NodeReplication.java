@@ -36,6 +36,7 @@ import dev.mainstay.server.site.ForkImages;
 import dev.mainstay.server.site.SiteNode;
 import dev.mainstay.server.site.SiteService;
 import dev.mainstay.server.site.SiteWatch;
+import dev.mainstay.server.site.SuccessorWatch;
 import dev.mainstay.server.transport.GrpcPort;
 import dev.mainstay.server.transport.Halt;
 import dev.mainstay.server.transport.NodeThreads;
@@ -74,6 +75,7 @@ final class NodeReplication {
     private final SiteService sites;
     private final SiteNode site;
     private final SiteWatch siteWatch;
+    private final SuccessorWatch successors;
     private final ExposureCheck exposure;
     private final @Nullable RaftTls raftTls;
 
@@ -133,6 +135,9 @@ final class NodeReplication {
         sites = new SiteService(site);
         siteWatch = new SiteWatch(site);
         siteWatch.checkAtStart();
+        successors = new SuccessorWatch(site);
+        successors.checkAtStart();
+        grpc.giveNotice(successors::notice);
         if (log instanceof PulledLog pulled) {
             pulled.start();
         }
@@ -234,6 +239,7 @@ final class NodeReplication {
         jobs.everywhere("watch other site", this::watchOtherSite)
                 .every(Duration.ofMillis(100))
                 .mayRunLong();
+        jobs.everywhere("watch for a successor", successors::check).every(Duration.ofSeconds(2));
         var copies = new CopyWatch();
         jobs.onLeader("check standbys and replicas", () -> copies.check(site))
                 .every(Duration.ofSeconds(5));

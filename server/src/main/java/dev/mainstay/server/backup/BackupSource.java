@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// Checks or restores any file that a cluster can begin with: the output of `mainstay backup`, or
@@ -39,26 +40,25 @@ public final class BackupSource {
         }
     }
 
-    /// Restores `file` into `directory` as the state of a new cluster, and returns a description of
-    /// its contents.
-    public static String restore(Path file, Path directory) throws IOException {
+    /// Restores `file` into `directory` as the state of a new cluster, and returns the id of the
+    /// cluster that it is from; empty for a snapshot of etcd.
+    public static OptionalLong restore(Path file, Path directory) throws IOException {
         if (isOwn(file)) {
-            return StateImage.restore(file, directory).describe();
+            return OptionalLong.of(StateImage.restore(file, directory).cluster());
         }
         Files.createDirectories(directory);
         try (var snapshot = open(file)) {
             var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
             if (whole.isPresent()) {
                 var header = BackupFile.read(file, new Pieces(whole.get()), directory);
-                return StateImage.finishRestore(file, header, directory).describe();
+                return OptionalLong.of(StateImage.finishRestore(file, header, directory).cluster());
             }
             long micros = Files.getLastModifiedTime(file).to(TimeUnit.MICROSECONDS);
-            long revision;
             try (var rows = RocksByteStore.open(directory, StateImage.SMALL)) {
-                revision = EtcdState.fill(rows, snapshot, micros);
+                var _ = EtcdState.fill(rows, snapshot, micros);
             }
             var _ = StateImage.prepareNewCluster(directory);
-            return describe(revision);
+            return OptionalLong.empty();
         } catch (IOException e) {
             throw named(file, e);
         }

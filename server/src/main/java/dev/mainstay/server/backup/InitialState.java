@@ -24,6 +24,14 @@ public interface InitialState {
         };
     }
 
+    /// Returns this state for a cluster that knows the cluster that the state is from.
+    default InitialState madeFrom(long cluster) {
+        return image -> {
+            writeTo(image);
+            StateImage.recordParent(image, cluster, false);
+        };
+    }
+
     /// Returns the state in a file that [BackupSource] reads.
     static InitialState ofBackup(Path file) {
         return new InitialState() {
@@ -34,7 +42,8 @@ public interface InitialState {
 
             @Override
             public void writeTo(Path image) throws IOException {
-                var _ = BackupSource.restore(file, image);
+                var parent = BackupSource.restore(file, image);
+                parent.ifPresent(cluster -> StateImage.recordParent(image, cluster, false));
             }
         };
     }

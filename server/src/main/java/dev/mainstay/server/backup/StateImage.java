@@ -1,6 +1,7 @@
 package dev.mainstay.server.backup;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.server.group.Ancestry;
 import dev.mainstay.server.group.ArchiveFork;
 import dev.mainstay.server.group.Timelines;
 import dev.mainstay.statemachine.Digest;
@@ -124,6 +125,18 @@ public final class StateImage {
         try (var store = open(directory)) {
             var timelines = new Timelines(new SecureRandom().nextLong() | 1, List.of());
             putSetting(store, Timelines.SETTING, timelines.text().getBytes(StandardCharsets.UTF_8));
+            var _ = store.flush();
+        }
+    }
+
+    /// Adds the cluster that the state in `directory` is from to its [Ancestry].
+    public static void recordParent(Path directory, long parent, boolean isRecovery) {
+        try (var store = open(directory)) {
+            Ancestry ancestry;
+            try (var view = store.openReadView()) {
+                ancestry = Ancestry.of(view).child(parent, isRecovery, System.currentTimeMillis());
+            }
+            putSetting(store, Ancestry.SETTING, ancestry.text().getBytes(StandardCharsets.UTF_8));
             var _ = store.flush();
         }
     }

@@ -193,7 +193,11 @@ final class RestoreCommand implements Callable<Integer> {
                 var _ = ArchiveRestore.checked(plan, progress);
                 return 0;
             }
-            return restore(asked, ArchiveRestore.of(plan, progress));
+            var last =
+                    plan.segments().isEmpty()
+                            ? plan.timeline()
+                            : plan.segments().getLast().timeline();
+            return restore(asked, ArchiveRestore.of(plan, progress).madeFrom(last.clusterId()));
         }
     }
 

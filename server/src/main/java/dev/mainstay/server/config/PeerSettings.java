@@ -142,7 +142,7 @@ public record PeerSettings(
                         null,
                         "none",
                         "The cluster.peers of a primary that has the same secret, or the URL of its"
-                            + " archive. If no peer has data, the peers become its standby, and"
-                            + " never create a new cluster."));
+                                + " archive. If no peer has data, the peers become its standby, and"
+                                + " never create a new cluster."));
     }
 }

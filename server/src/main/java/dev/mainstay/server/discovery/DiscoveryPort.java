@@ -1,6 +1,7 @@
 package dev.mainstay.server.discovery;
 
 import com.google.common.hash.Hashing;
+import com.google.common.net.HostAndPort;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.CertificateAuthority;
@@ -11,7 +12,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -36,7 +36,6 @@ final class DiscoveryPort implements AutoCloseable {
     /// @param certificates by file name; empty unless they were requested and could be issued
     /// @param standbyOf its `cluster.standby_of`; null from a node of release 0.3
     /// @param authority a hash of its certificate authority; null from a node of release 0.3
-    /// @param replaced see [ReplacedClusters]; null from a node of release 0.3
     record Answer(
             String name,
             String host,
@@ -46,8 +45,11 @@ final class DiscoveryPort implements AutoCloseable {
             boolean hasAuthority,
             Map<String, String> certificates,
             @Nullable String standbyOf,
-            @Nullable String authority,
-            @Nullable List<String> replaced) {}
+            @Nullable String authority) {
+        String grpcAddress() {
+            return HostAndPort.fromParts(host, grpcPort).toString();
+        }
+    }
 
     private final NodeConfig config;
     private final byte[] secret;
@@ -136,8 +138,7 @@ final class DiscoveryPort implements AutoCloseable {
                         ? Hashing.sha256()
                                 .hashString(authority.keys().certificates(), StandardCharsets.UTF_8)
                                 .toString()
-                        : "",
-                ReplacedClusters.in(config.directory()));
+                        : "");
     }
 
     @Override

@@ -33,11 +33,6 @@ public final class ClusterSeeding implements AutoCloseable {
         return staging.resolve("image");
     }
 
-    /// Returns the directory whose files [#finish] moves into the data directory.
-    Path staging() {
-        return staging;
-    }
-
     public void finish(Bootstrap who) throws IOException, CannotStartException {
         who.write(staging);
         var identity = Identity.claim(staging);

@@ -12,7 +12,6 @@ import dev.mainstay.consensus.ratis.OfflineLog;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.cli.start.NodeStarter.Consent;
 import dev.mainstay.server.cli.start.NodeStarter.Survivor;
-import dev.mainstay.server.discovery.ReplacedClusters;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.statemachine.Store;
@@ -26,8 +25,8 @@ import java.util.Set;
 /// cluster, like etcd's `--force-new-cluster`.
 ///
 /// The cluster gets a new identity, because members of the old one may come back and elect each
-/// other. With `cluster.peers` they learn of the [ReplacedClusters], and stop. The member's old
-/// files are kept in [#KEPT].
+/// other. Those that reach the new cluster learn of its ancestry, and stop. The member's old files
+/// are kept in [#KEPT].
 public final class MajorityRecovery {
 
     private static final String KEPT = "before-recovery";
@@ -54,7 +53,7 @@ public final class MajorityRecovery {
                 return false;
             }
             var _ = StateImage.prepareNewCluster(seeding.image());
-            ReplacedClusters.add(identity.group(), directory, seeding.staging());
+            StateImage.recordParent(seeding.image(), identity.group(), true);
             moveOldFiles(directory, kept);
             seeding.finish(who);
             return true;

@@ -5,6 +5,7 @@ import dev.mainstay.consensus.MembershipText;
 import dev.mainstay.server.admin.AdminService;
 import dev.mainstay.server.admin.TextCalls;
 import dev.mainstay.server.follow.ArchiveSource;
+import dev.mainstay.server.follow.Following;
 import dev.mainstay.server.follow.PrimaryPosition;
 import dev.mainstay.server.gateway.CascadingReplicas;
 import dev.mainstay.server.gateway.FormatGate;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
@@ -186,9 +188,24 @@ public final class SiteService {
                     "another standby has been promoted. To follow it: mainstay site follow %s. To promote anyway, add --force"
                             .formatted(successor));
         }
+        if (!following.followsArchive() && !isForced(request)) {
+            requireNotRestored(following);
+        }
         return following.followsArchive()
                 ? new ArchiveTakeover(node, promotion, following, isForced(request)).run()
                 : promotion.commit(promotion.prepare(), false);
+    }
+
+    /// Fails if the primary goes on as a new cluster, which a standby takes for a lost primary.
+    private void requireNotRestored(Following following) throws LogOperationException {
+        var addresses = new HashSet<>(following.sources());
+        addresses.addAll(SiteNode.addresses(following.primary()));
+        var successor = new SuccessorWatch(node).findAt(addresses);
+        if (successor != null) {
+            throw SiteNode.refusal(
+                    "the primary was restored or recovered, and runs at %s: create the standby again. To promote anyway, add --force"
+                            .formatted(successor));
+        }
     }
 
     private Map<String, String> switchOver()

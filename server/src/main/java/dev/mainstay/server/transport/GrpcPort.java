@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The gRPC port and the connections to other nodes' gRPC ports, all on the node's event loop.
@@ -50,6 +51,7 @@ public final class GrpcPort {
     private final GrpcConnections connections = new GrpcConnections();
     private final OpenCalls calls = new OpenCalls();
     private BooleanSupplier isHolding = () -> false;
+    private Supplier<String> notice = () -> "";
     private @Nullable Server server;
     private @Nullable Server inProcess;
     private @Nullable ManagedChannel channel;
@@ -112,6 +114,11 @@ public final class GrpcPort {
         isHolding = condition;
     }
 
+    /// Sets the answer to a [NoticeRequest], which must not block. Call this before [#open].
+    public void giveNotice(Supplier<String> text) {
+        notice = text;
+    }
+
     /// Opens the port. It serves all `services` by gRPC, and those in `json` also by HTTP/1.1
     /// through `gateway`.
     public void open(
@@ -162,7 +169,7 @@ public final class GrpcPort {
                 builder,
                 gateway.apply(channel),
                 isHolding,
-                () -> tls == null ? null : tls.newDetector());
+                () -> new NoticeRequest(notice, tls == null ? null : tls.newDetector()));
         server = builder.build().start();
     }
 

@@ -49,7 +49,9 @@ class EtcdSnapshotTest {
     void aSnapshotOfEtcd_comesBackWithItsRevisionsAndLeases() throws IOException {
         var restored = folder.resolve("restored");
 
-        assertThat(BackupSource.restore(ofEtcd(), restored)).contains("etcd, revision 7");
+        var file = ofEtcd();
+        assertThat(BackupSource.check(file)).contains("etcd, revision 7");
+        assertThat(BackupSource.restore(file, restored)).isEmpty();
 
         try (var store = StateImage.open(restored);
                 var view = store.openReadView()) {

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.security.CertificateAuthority;
-import dev.mainstay.support.Await;
 import dev.mainstay.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,27 +154,6 @@ class DiscoveryTest {
         assertThat(stranger.survey(true).obstacles())
                 .hasSize(2)
                 .allMatch(why -> why.contains("another secret"));
-    }
-
-    @Test
-    void aRecoveredPeer_namesEachClusterThatItHasReplaced() throws Exception {
-        var lost = open(0, SECRET, ports, false);
-        open(2, SECRET, ports, false);
-        assertThat(lost.findSuccessor(7)).isEmpty();
-
-        var before = Files.createDirectories(folder.resolve("before"));
-        ReplacedClusters.add(7, before, before);
-        ReplacedClusters.add(8, before, Files.createDirectories(folder.resolve("n2")));
-
-        for (long cluster : List.of(7L, 8L)) {
-            var successor =
-                    Await.value(
-                            "the peer answers",
-                            () -> lost.findSuccessor(cluster),
-                            Optional::isPresent);
-            assertThat(successor.orElseThrow().getPort()).isEqualTo(ports.get(2));
-        }
-        assertThat(lost.findSuccessor(9)).isEmpty();
     }
 
     @Test

@@ -170,22 +170,22 @@ public final class ServerCommand implements Callable<Integer> {
                 LoggerFactory.getLogger(ServerCommand.class)
                         .info(
                                 "cluster.standby_of counts only while no peer has data: see"
-                                    + " mainstay site status");
+                                        + " mainstay site status");
             }
             if (isNew(loaded) && !joining.prepare()) {
                 OwnCertificates.createAuthority(loaded, true);
                 create(OwnCertificates.use(loaded));
             }
-            var watch = new SuccessorWatch(discovery, loaded.directory());
-            watch.check();
+
             var self = start(OwnCertificates.use(loaded));
             try {
                 joining.finish(self);
-                watch.run();
+
             } catch (CommandFailure e) {
-                // An orderly stop would let the node acknowledge further writes.
+                // The threads of the running node would keep the process alive.
                 Journal.fatal(START_FAILED, String.valueOf(e.getMessage()), null);
             }
+            new CountDownLatch(1).await();
         }
     }
 

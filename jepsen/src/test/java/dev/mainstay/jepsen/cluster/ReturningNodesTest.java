@@ -1,0 +1,158 @@
+package dev.mainstay.jepsen.cluster;
+
+import static dev.mainstay.jepsen.cluster.ServerProcess.setting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes that return with their disks after a restore or a recovery form no second primary.
+@Tag("blackbox")
+@Tag("long")
+@Tag("recovery")
+class ReturningNodesTest {
+
+    private static final String REPLACED = "was replaced by mainstay restore or recover at ";
+
+    @TempDir private Path folder;
+    private final List<ServerProcess> all = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        all.forEach(ServerProcess::kill);
+    }
+
+    private List<ServerProcess> nodes(String name, int count) throws IOException {
+        var nodes = ServerProcess.create(folder.resolve(name), count);
+        all.addAll(nodes);
+        return nodes;
+    }
+
+    private static void assertStaysDown(ServerProcess old, ServerProcess successor)
+            throws IOException {
+        old.start();
+        old.awaitExit(REPLACED + successor.grpcAddress());
+        assertThat(old.journal()).doesNotContain("ready to accept");
+    }
+
+    @Test
+    void aRestore_stopsTheOldNodes_onlyFromTheAddressOfAMember() throws IOException {
+        var nodes = nodes("origin", 3);
+        for (var node : nodes) {
+            node.configure(setting("cluster.peers", nodes));
+            node.start();
+        }
+        var old = nodes.subList(0, 2);
+        var first = old.getFirst();
+        var restored = nodes.getLast();
+        first.awaitHealth("ok", 3);
+        first.write(1);
+        first.awaitNumbers("1");
+        var backup = folder.resolve("backup").toString();
+        first.run("backup", backup);
+        restored.loseDisk();
+
+        var copy = nodes("copy", 1).getFirst();
+        copy.run("restore", backup);
+        copy.start();
+        copy.write(9);
+        for (var node : old) {
+            node.kill();
+            node.configure();
+            node.start();
+        }
+        first.write(2);
+        first.awaitNumbers("1,2");
+        copy.kill();
+
+        // The two clusters share neither a certificate authority nor a list of peers.
+        restored.configure();
+        restored.run("restore", backup, "--tls");
+        restored.start();
+        old.forEach(node -> node.awaitExit(REPLACED + restored.grpcAddress()));
+        restored.write(3);
+        restored.awaitNumbers("1,3");
+        Files.delete(first.directory().resolve("superseded"));
+        assertStaysDown(first, restored);
+        restored.kill();
+        assertStaysDown(first, restored);
+
+        // The commits that the restore has lost can still be read.
+        first.move();
+        first.run("recover", "--yes");
+        first.start();
+        first.awaitNumbers("1,2");
+    }
+
+    @Test
+    void aRestoreOnANewPeer_stopsTheOldNodes_andKeepsTheStandbyFromTakingOver() throws IOException {
+        var easts = nodes("east", 2);
+        var wests = nodes("west", 1);
+        var old = easts.getFirst();
+        var restored = easts.getLast();
+        var west = wests.getFirst();
+        old.configure(setting("cluster.peers", List.of(old)));
+        old.start();
+        west.configure(
+                setting("cluster.peers", wests), setting("cluster.standby_of", List.of(old)));
+        west.start();
+        old.write(1);
+        west.awaitNumbers("1");
+        var backup = folder.resolve("backup").toString();
+        old.run("backup", backup);
+        old.kill();
+
+        for (var node : easts) {
+            node.configure(setting("cluster.peers", easts));
+        }
+        restored.run("restore", backup, "--tls");
+        restored.start();
+        restored.write(2);
+        assertStaysDown(old, restored);
+
+        // A node that has joined the new cluster speaks for it too.
+        old.loseDisk();
+        old.start();
+        old.awaitNumbers("1,2");
+        assertThat(west.attempt("site", "promote").err()).contains("the primary was restored");
+    }
+
+    @Test
+    void aRecoveredStandby_stopsItsPrimary_andARestoredCopyAtItsAddressDoesNot()
+            throws IOException {
+        var easts = nodes("east", 1);
+        var wests = nodes("west", 1);
+        var east = easts.getFirst();
+        var west = wests.getFirst();
+        east.configure(setting("cluster.peers", easts));
+        east.start();
+        west.configure(setting("cluster.peers", wests), setting("cluster.standby_of", easts));
+        west.start();
+        east.write(1);
+        west.awaitNumbers("1");
+        var backup = folder.resolve("backup").toString();
+        east.run("backup", backup);
+        east.kill();
+        west.kill();
+
+        var kept = Files.move(west.directory(), folder.resolve("kept"));
+        west.run("restore", backup);
+        west.start();
+        west.awaitNumbers("1");
+        east.start();
+        east.write(2);
+
+        west.loseDisk();
+        Files.move(kept, west.directory());
+        west.run("recover", "--yes");
+        west.start();
+        east.awaitExit(REPLACED + west.grpcAddress());
+    }
+}

@@ -1,0 +1,76 @@
+package dev.mainstay.server.transport;
+
+import com.google.common.net.HostAndPort;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The one request that the gRPC port answers without TLS, for callers that share no certificate
+/// authority with the node. The answer is a fixed text, the notice, which must hold no secret.
+///
+/// An instance is the first handler of a connection, and runs on its event loop. It removes itself
+/// if the connection begins in any other way.
+public final class NoticeRequest extends ByteToMessageDecoder {
+
+    /// Neither TLS nor HTTP begins with this byte, so a node of release 0.3 hangs up.
+    private static final byte[] REQUEST = "\5notice\n".getBytes(StandardCharsets.US_ASCII);
+
+    private static final int NOTICE_BYTES_MAX = 1 << 16;
+
+    private final Supplier<String> notice;
+    private final @Nullable ChannelHandler next;
+
+    /// @param next the handler that would be the first, or null
+    NoticeRequest(Supplier<String> notice, @Nullable ChannelHandler next) {
+        this.notice = notice;
+        this.next = next;
+    }
+
+    /// Returns the notice of the node at a gRPC address, which may be empty. Blocks.
+    public static String ask(String address, Duration timeout) throws IOException {
+        try (var socket = new Socket()) {
+            var node = HostAndPort.fromString(address);
+            int millis = (int) timeout.toMillis();
+            socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), millis);
+            socket.setSoTimeout(millis);
+            socket.getOutputStream().write(REQUEST);
+            return new String(
+                    socket.getInputStream().readNBytes(NOTICE_BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new IOException("not host:port: " + address, e);
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (next != null) {
+            context.pipeline().addAfter(context.name(), null, next);
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (in.getByte(in.readerIndex()) != REQUEST[0]) {
+            // Removing this handler passes on the bytes that it has read.
+            context.pipeline().remove(this);
+        } else if (in.readableBytes() >= REQUEST.length) {
+            if (in.readSlice(in.readableBytes()).equals(Unpooled.wrappedBuffer(REQUEST))) {
+                var _ =
+                        context.writeAndFlush(
+                                Unpooled.copiedBuffer(notice.get(), StandardCharsets.UTF_8));
+            }
+            // The socket's buffer holds the whole notice.
+            var _ = context.close();
+        }
+    }
+}
