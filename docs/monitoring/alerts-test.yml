@@ -62,6 +62,20 @@ tests:
       - expr: count by (job) (ALERTS{alertstate="firing", alertname="MainstayArchiveNotVerified"})
         eval_time: 6h20m
         exp_samples: [{labels: '{job="old"}', value: 1}]
+  - name: one standby node stays silent across an election, and another keeps up
+    interval: 1m
+    input_series:
+      - {series: 'mainstay_copy_lag_seconds{job="mainstay", instance="a", copy="db4:7401"}', values: 0+60x3 stale}
+      - {series: 'mainstay_copy_lag_seconds{job="mainstay", instance="b", copy="db4:7401"}', values: _x4 240+60x3}
+      - {series: 'mainstay_copy_lag_seconds{job="mainstay", instance="a", copy="db5:7401"}', values: 5x7}
+    alert_rule_test:
+      - alertname: MainstayCopyBehind
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: mainstay, copy: "db4:7401"}
+            exp_annotations:
+              summary: "The standby or replica at db4:7401 is silent or behind, by at least 5m 0s"
+              description: "It may lack the commits of that time. Start it, or make the cluster forget it. The column detail of ha.health says more."
   - name: SQL, a certificate and slots need attention
     interval: 1m
     input_series:

@@ -69,6 +69,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} has not answered its leader for {{ $value | humanizeDuration }}"
+      - alert: MainstayCopyBehind
+        expr: max by (job, copy) (mainstay_copy_lag_seconds) > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby or replica at {{ $labels.copy }} is silent or behind, by at least {{ $value | humanizeDuration }}"
+          description: "It may lack the commits of that time. Start it, or make the cluster forget it. The column detail of ha.health says more."
       - alert: MainstayElections
         expr: sum by (job) (increase(mainstay_elections_won_total[15m])) > 5
         labels: {severity: warning}

@@ -283,6 +283,12 @@ public final class Node implements AutoCloseable {
         metrics.add("jobs", jobs::gauges);
         metrics.add("file_handles", FileHandles.OF_PROCESS::gauges);
         sql.registerMetrics(metrics);
+        metrics.gauges(
+                "copy_lag_seconds",
+                "How long a standby node or a replica has been silent, or how far a standby node is"
+                        + " behind.",
+                "copy",
+                core.copies::lagSeconds);
         var disk = config.directory().toFile();
         metrics.gauge(
                 "disk_free_bytes",

@@ -72,6 +72,7 @@ final class NodeReplication {
     final ClockComparison clocks;
     final ReplicatedLog log;
     final LocalSource source;
+    final CopyWatch copies = new CopyWatch();
     private final SiteService sites;
     private final SiteNode site;
     private final SiteWatch siteWatch;
@@ -240,8 +241,8 @@ final class NodeReplication {
                 .every(Duration.ofMillis(100))
                 .mayRunLong();
         jobs.everywhere("watch for a successor", successors::check).every(Duration.ofSeconds(2));
-        var copies = new CopyWatch();
-        jobs.onLeader("check standbys and replicas", () -> copies.check(site))
+        jobs.everywhere("check standbys and replicas", () -> copies.check(site))
+                .reporting(copies::problems)
                 .every(Duration.ofSeconds(5));
         jobs.everywhere("check majority", new MissingMajority(gateway)::check)
                 .every(Duration.ofSeconds(5));

@@ -121,6 +121,7 @@ class FormatsTest {
                 List.of(
                         "mainstay_member_silent_seconds",
                         "mainstay_certificate_expiry_timestamp_seconds",
+                        "mainstay_copy_lag_seconds",
                         "mainstay_slot_failing",
                         "mainstay_slot_lag_bytes",
                         "mainstay_slot_lost");

@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A second site that its nodes create from `cluster.peers` and `cluster.standby_of` alone.
 @Tag("blackbox")
 @Tag("long")
 @Tag("sites")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class PeerStandbyTest {
 
     private static final String STANDBY_OF = "cluster.standby_of";
@@ -114,5 +119,31 @@ class PeerStandbyTest {
             node.awaitNumbers("1,2");
             assertThat(node.directory().resolve("tls/node.crt")).exists();
         }
+    }
+
+    @Test
+    void thePrimary_namesASilentStandby_inItsHealthAndItsMetrics() throws Exception {
+        var easts = site("east", 1);
+        var wests = site("west", 1);
+        var east = easts.getFirst();
+        var west = wests.getFirst();
+        start(easts);
+        start(wests, setting(STANDBY_OF, easts));
+        east.write(1);
+        west.awaitNumbers("1");
+        var series = "mainstay_copy_lag_seconds{copy=\"%s\"} ".formatted(west.grpcAddress());
+        Await.until(
+                "the standby is watched",
+                Duration.ofMinutes(1),
+                () -> east.metrics().contains(series));
+        west.kill();
+
+        east.awaitSql(
+                "SELECT detail FROM ha.health",
+                "[^;]*; the standby at %s has been silent for at least \\d+ s"
+                        .formatted(west.grpcAddress()));
+        assertThat(east.metrics()).containsPattern(Pattern.quote(series) + "\\d\\d");
+        east.run("site", "forget", west.grpcAddress());
+        east.awaitSql("SELECT detail FROM ha.health", "[^;]*");
     }
 }

@@ -8,15 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that return with their disks after a restore or a recovery form no second primary.
 @Tag("blackbox")
 @Tag("long")
 @Tag("recovery")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ReturningNodesTest {
 
     private static final String REPLACED = "was replaced by mainstay restore or recover at ";

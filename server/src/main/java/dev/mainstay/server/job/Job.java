@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.service.JobStatus;
 import dev.mainstay.sql.service.JobStatus.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ public final class Job {
     final Jobs.Task task;
 
     private Supplier<Duration> pause = () -> DEFAULT_PAUSE;
+    private Supplier<List<String>> findings = List::of;
     private boolean isLong;
 
     private boolean isRunning;
@@ -81,6 +83,15 @@ public final class Job {
     /// @param pause follows a setting; must not block
     public synchronized Job every(Supplier<Duration> pause) {
         this.pause = pause;
+        return this;
+    }
+
+    /// Has `ha.health` show what the job has found wrong with something else. Finding that is no
+    /// failure of the job.
+    ///
+    /// @param findings see [JobStatus]; must not block
+    public synchronized Job reporting(Supplier<List<String>> findings) {
+        this.findings = findings;
         return this;
     }
 
@@ -194,7 +205,8 @@ public final class Job {
                 lastSuccess,
                 failures,
                 failingSince,
-                lastError);
+                lastError,
+                findings.get());
     }
 
     private State state(long now) {

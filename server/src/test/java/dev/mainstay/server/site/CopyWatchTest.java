@@ -12,7 +12,8 @@ class CopyWatchTest {
 
     private List<String> problems(int second, long index, Map<String, Long> applied) {
         long now = Duration.ofSeconds(second).toNanos();
-        return watch.problems(now, index, List.of("west", "reports"), List.of("west"), applied);
+        return CopyWatch.problems(
+                watch.measure(now, index, List.of("west", "reports"), List.of("west"), applied));
     }
 
     @Test
@@ -25,6 +26,16 @@ class CopyWatchTest {
                         "the replica at reports has been silent for at least 40 s");
         assertThat(problems(45, 5, Map.of("west", 5L, "reports", 5L))).isEmpty();
         assertThat(problems(50, 5, Map.of())).isEmpty();
+    }
+
+    @Test
+    void aStandbyThatIsStuckForADay_isBehindByADay() {
+        var stuck = Map.of("west", 5L, "reports", 5L);
+        for (int second = 0; second < 86_400; second += 50) {
+            var _ = problems(second, 6 + second, stuck);
+        }
+        assertThat(problems(86_400, 90_000, stuck))
+                .containsExactly("the standby at west is behind by at least 86400 s");
     }
 
     @Test

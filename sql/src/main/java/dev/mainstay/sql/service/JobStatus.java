@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One background job of one node, as `ha.jobs` shows it. Times are Unix milliseconds, and 0 stands
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lastNanos how long the last finished run took
 /// @param failures how many runs in a row have failed
 /// @param lastError stays after the job has recovered
+/// @param findings the problems that the job watches for, as sentences that every role may read
 public record JobStatus(
         String name,
         boolean isOnLeader,
@@ -18,7 +20,12 @@ public record JobStatus(
         long lastSuccess,
         int failures,
         long failingSince,
-        @Nullable Failure lastError) {
+        @Nullable Failure lastError,
+        List<String> findings) {
+
+    public JobStatus {
+        findings = List.copyOf(findings);
+    }
 
     /// @param message may quote users' values
     public record Failure(long at, String code, String message) {}

@@ -12,7 +12,8 @@ public interface ServerRows {
     /// an unknown view.
     List<Map<String, @Nullable Object>> rows(String relation);
 
-    /// Describes the background jobs of these members that keep failing or are stuck.
+    /// Describes the background jobs of these members that keep failing or are stuck, and the
+    /// problems that their jobs have found.
     default List<String> jobProblems(List<String> members) {
         return List.of();
     }

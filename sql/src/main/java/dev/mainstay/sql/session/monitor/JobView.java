@@ -36,6 +36,7 @@ public final class JobView {
         row.put("last_success", moment(job.lastSuccess()));
         row.put("failures", job.failures());
         row.put("failing_since", moment(job.failingSince()));
+        row.put("findings", job.findings().isEmpty() ? null : String.join("; ", job.findings()));
         var error = job.lastError();
         if (error != null) {
             row.put("last_failure", moment(error.at()));
@@ -59,13 +60,16 @@ public final class JobView {
         return rows;
     }
 
-    /// Returns a sentence for each job of these members that needs attention. Every role may read
-    /// the sentences.
+    /// Returns a sentence for each job of these members that needs attention, and their findings.
+    /// Every role may read the sentences.
     static List<String> problems(
             List<String> members, BiFunction<String, MemberRequest, byte[]> ask) {
         var problems = new ArrayList<String>();
         for (var member : members) {
             for (var job : rowsOf(member, ask)) {
+                if (job.get("findings") instanceof String findings) {
+                    problems.add(findings);
+                }
                 if (Boolean.TRUE.equals(job.get("needs_attention"))) {
                     problems.add(
                             "the job \"%s\" is %s on %s: see ha.jobs"

@@ -17,7 +17,7 @@ class JobViewTest {
             JobView.report(List.of(job("lasting", State.FAILING), job("passing", State.RETRYING)));
 
     private static JobStatus job(String name, State state) {
-        return new JobStatus(name, false, state, 1, 1, 0, 1, 1, ERROR);
+        return new JobStatus(name, false, state, 1, 1, 0, 1, 1, ERROR, List.of());
     }
 
     @Test
@@ -27,6 +27,25 @@ class JobViewTest {
         assertThat(JobView.visible(MemberRows.decode(report), false).getFirst())
                 .containsEntry("sqlstate", "22P02")
                 .containsEntry("error", "<insufficient privilege>");
+    }
+
+    @Test
+    void health_showsTheFindingsOfAJobThatWorks() {
+        var job =
+                new JobStatus(
+                        "watch",
+                        false,
+                        State.IDLE,
+                        1,
+                        1,
+                        1,
+                        0,
+                        0,
+                        null,
+                        List.of("a is late", "b too"));
+
+        assertThat(JobView.problems(List.of("n0"), (_, _) -> JobView.report(List.of(job))))
+                .containsExactly("a is late; b too");
     }
 
     @Test
