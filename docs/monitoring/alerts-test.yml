@@ -12,6 +12,19 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{alertname="MainstayNodeDown"}', value: 1}]
+  - name: a clock is behind, and the commit times are ahead
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mainstay", instance="a"}', values: 1x10}
+      - {series: 'mainstay_has_leader{job="mainstay", instance="a"}', values: 1x10}
+      - {series: 'mainstay_clock_skew_seconds{job="mainstay", instance="a"}', values: -30+0x10}
+      - {series: 'mainstay_commit_time_ahead_seconds{job="mainstay", instance="a"}', values: 7200-60x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="MainstayClockSkew"}', value: 1}
+          - {labels: '{alertname="MainstayCommitTimeAhead"}', value: 1}
   - name: the majority is lost
     interval: 1m
     input_series:

@@ -82,6 +82,20 @@ groups:
         annotations:
           summary: "{{ $labels.job }} changes its leader again and again"
           description: "Slow disks, an overloaded machine, or a network that loses packets; see ha.election_timeout."
+      - alert: MainstayClockSkew
+        expr: abs(mainstay_clock_skew_seconds) > 0.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}"
+          description: "Commit times follow the majority, but now() is wrong on this node. Check NTP."
+      - alert: MainstayCommitTimeAhead
+        expr: max by (job) (mainstay_commit_time_ahead_seconds) > 0.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The commit times of {{ $labels.job }} are {{ $value | humanizeDuration }} ahead of its clock"
+          description: "Until the clock has caught up, AS OF and restores need an LSN or a restore point for new commits."
       - alert: MainstaySlowDisk
         expr: mainstay_log_sync_seconds{stat="p99"} > 0.1
         for: 5m

@@ -47,10 +47,6 @@ record PromotionEntry(
         boolean isLossless,
         CascadingReplicas replicas) {
 
-    CommittedEntry after(ReadView state) {
-        return after(state, System.currentTimeMillis() * 1_000);
-    }
-
     /// @param micros the time of the promotion
     CommittedEntry after(ReadView state, long micros) {
         var random = new SecureRandom();

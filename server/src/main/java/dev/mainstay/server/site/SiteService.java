@@ -333,15 +333,14 @@ public final class SiteService {
             throw SiteNode.refusal("this node belongs to another site");
         }
         var replicas = new CascadingReplicas(node.cluster, gateway::store);
-        node.standbyLog()
-                .promote(
-                        new PromotionEntry(
-                                        node.cluster,
-                                        founders,
-                                        Long.parseLong(text(request, "term")),
-                                        text(request, "is_lossless").equals("true"),
-                                        replicas)
-                                ::after);
+        var entry =
+                new PromotionEntry(
+                        node.cluster,
+                        founders,
+                        Long.parseLong(text(request, "term")),
+                        text(request, "is_lossless").equals("true"),
+                        replicas);
+        node.standbyLog().promote(state -> entry.after(state, gateway.clock().micros()));
         return DONE;
     }
 
