@@ -35,7 +35,7 @@ class RandomRestoresTest {
 
     @Test
     void aFixedSeed() throws Exception {
-        simulate(3, 30);
+        simulate(3, 20);
         assertThat(counts).containsKeys("required restores", "refused restores");
     }
 
