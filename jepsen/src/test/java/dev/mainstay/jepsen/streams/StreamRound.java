@@ -98,7 +98,10 @@ final class StreamRound {
         script.add(shortened(statement) + ";");
         var expected = servers.getFirst().run(statement).error();
         var actual = servers.getLast().run(statement).error();
-        if (expected.isEmpty() != actual.isEmpty()) {
+        // PostgreSQL also defers the check of a foreign key that is NULL, and so refuses DDL that
+        // we run. The caller then rolls the statement back on both servers.
+        boolean isRefusedAlone = expected.toString().contains("has pending trigger events");
+        if (expected.isEmpty() != actual.isEmpty() && !isRefusedAlone) {
             throw difference("the last statement", expected.toString(), actual.toString());
         }
         return expected.isEmpty();

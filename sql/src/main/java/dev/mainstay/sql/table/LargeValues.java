@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.row.LargeValue;
@@ -10,6 +11,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads [LargeValue]s for statements. A row that is locked, rewritten or indexed keeps these
@@ -61,6 +63,31 @@ public final class LargeValues {
             evaluators[i] = compile(expressions.get(i), execution);
         }
         return evaluators;
+    }
+
+    /// Returns whether an assignment only hands on the column's large value, as `SET v =
+    /// coalesce($1, v)` may. The row then keeps its reference, as it does in PostgreSQL, and the
+    /// value is neither stored nor sent to subscribers again.
+    ///
+    /// @param old what the locked row has in the column
+    /// @param input the plan's input row, from which `value` was computed
+    @SuppressWarnings("ReferenceEquality") // An equal value from elsewhere is a new one.
+    static boolean isKept(
+            @Nullable Object old,
+            @Nullable Object value,
+            Plan.Modify plan,
+            int attribute,
+            @Nullable Object[] input) {
+        if (!(old instanceof LargeValue) || value == null) {
+            return false;
+        }
+        var read = Objects.requireNonNull(plan.recheck()).tables().getFirst();
+        for (int i = 0; i < read.attributes().length; i++) {
+            if (read.attributes()[i] == attribute && read.positions()[i] < input.length) {
+                return input[read.positions()[i]] == value;
+            }
+        }
+        return false;
     }
 
     /// Returns whether an expression reads a column of one of its inputs.

@@ -181,11 +181,15 @@ final class MergedRows implements Rows {
         return true;
     }
 
-    private static void fill(
+    private void fill(
             Step step, @Nullable Object[] row, ResultTable table, @Nullable Object[] into) {
         for (int i = 0; i < step.values.length; i++) {
-            into[table.columns.inChild(step.plan.columns()[i]) - 1] =
-                    step.values[i].value(row, Evaluator.NO_ROW);
+            int column = step.plan.columns()[i];
+            int at = table.columns.inChild(column) - 1;
+            var value = step.values[i].value(row, Evaluator.NO_ROW);
+            if (!LargeValues.isKept(into[at], value, plan, column, row)) {
+                into[at] = value;
+            }
         }
     }
 

@@ -197,10 +197,12 @@ final class ModifiedRows implements Rows {
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
             int column = plan.updated()[i];
+            int at = table.columns.inChild(column) - 1;
             var value = values[i].value(row, Evaluator.NO_ROW);
             // A generated column is computed later, and must not look like a changed key here.
-            if (value != null || !plan.table().column(column).isGenerated()) {
-                now[table.columns.inChild(column) - 1] = value;
+            if ((value != null || !plan.table().column(column).isGenerated())
+                    && !LargeValues.isKept(before[at], value, plan, column, row)) {
+                now[at] = value;
             }
         }
         if (!table.writer.layout().hasSameKeys(before, now) && !lock.upgradeForKeyChange()) {

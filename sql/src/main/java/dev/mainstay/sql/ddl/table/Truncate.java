@@ -48,9 +48,9 @@ public final class Truncate {
                                 "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the"
                                         + " partitions directly.");
             }
-            tables.put(table.oid(), table);
             children.remove(table.oid());
-            if (name.inh()) {
+            // As in PostgreSQL, the first mention of a table decides about its children.
+            if (tables.putIfAbsent(table.oid(), table) == null && name.inh()) {
                 InheritanceTree.withDescendants(ddl.view(), table).stream()
                         .filter(child -> tables.putIfAbsent(child.oid(), child) == null)
                         .forEach(child -> children.add(child.oid()));
