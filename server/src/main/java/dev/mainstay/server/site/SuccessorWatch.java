@@ -36,8 +36,14 @@ public final class SuccessorWatch {
     /// Names the successor, so that the node stays down while the successor is unreachable.
     private static final String MARKER = "superseded";
 
-    /// How long a silent address may delay a node's start.
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /// How long a host that is down may delay a node's start.
+    private static final Duration CONNECT = Duration.ofSeconds(2);
+
+    /// A node that has accepted the connection may be a busy successor, so it gets longer.
+    private static final Duration ANSWER = Duration.ofSeconds(5);
+
+    /// The limit of a whole question, with the lookup of its host name.
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final SiteNode node;
     private final SettingCache<Ancestry> ancestry;
@@ -161,7 +167,7 @@ public final class SuccessorWatch {
             return Optional.empty();
         }
         try {
-            var notice = SuccessorNotice.parse(NoticeRequest.ask(address, TIMEOUT));
+            var notice = SuccessorNotice.parse(NoticeRequest.ask(address, CONNECT, ANSWER));
             // A fellow node of a standby may be the first to have copied a restored primary.
             boolean isFellow =
                     node.gateway.membership().members().stream()

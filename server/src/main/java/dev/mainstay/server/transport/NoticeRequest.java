@@ -37,12 +37,14 @@ public final class NoticeRequest extends ByteToMessageDecoder {
     }
 
     /// Returns the notice of the node at a gRPC address, which may be empty. Blocks.
-    public static String ask(String address, Duration timeout) throws IOException {
+    public static String ask(String address, Duration connect, Duration answer) throws IOException {
         try (var socket = new Socket()) {
             var node = HostAndPort.fromString(address);
-            int millis = (int) timeout.toMillis();
-            socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), millis);
-            socket.setSoTimeout(millis);
+
+            socket.connect(
+                    new InetSocketAddress(node.getHost(), node.getPort()),
+                    (int) connect.toMillis());
+            socket.setSoTimeout((int) answer.toMillis());
             socket.getOutputStream().write(REQUEST);
             return new String(
                     socket.getInputStream().readNBytes(NOTICE_BYTES_MAX), StandardCharsets.UTF_8);
