@@ -3,7 +3,6 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.ChangeLog;
 import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
