@@ -168,6 +168,13 @@ class MoveInTest {
                         CREATE INDEX by_tag ON docs USING gist (point(id, id));
                         CREATE TABLE keyless AS SELECT 1 AS n; DELETE FROM keyless;
                         CREATE UNLOGGED TABLE cache AS SELECT 1 AS n;
+                        CREATE TYPE mood AS ENUM ('glad');
+                        CREATE TABLE moods (m mood, a mood[]) PARTITION BY HASH ((a[1]));
+                        CREATE TABLE by_mood PARTITION OF moods
+                            FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+                        CREATE TABLE lists (LIKE moods) PARTITION BY HASH (a);
+                        CREATE TABLE by_list PARTITION OF lists
+                            FOR VALUES WITH (MODULUS 2, REMAINDER 0);
                         SELECT lo_create(0), pg_stat_force_next_flush()
                         """);
         var objects = "SELECT datname FROM pg_database UNION ALL SELECT rolname FROM pg_roles";
@@ -184,10 +191,33 @@ class MoveInTest {
                         "error: table public.keyless: has had updates or deletes",
                         "error: table public.cache: is unlogged",
                         "error: large objects: ",
+                        "error: table public.by_mood: is a hash partition by an enum",
+                        "error: table public.by_list: is a hash partition by an enum",
                         "calls xml_is_well_formed()")
                 .doesNotContain("secret", "SCRAM", "digest()");
         assertThat(query(cluster.sqlPort(0), "postgres", objects)).isEqualTo(before);
         assertThat(move.onSource(LEFT_ON_SOURCE)).isEmpty();
+    }
+
+    @Test
+    void theCheck_warnsOfTextThatTheTargetHashesOrFoldsOtherwise() throws Exception {
+        var move =
+                new Move(
+                        "latin",
+                        "TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'",
+                        """
+                        CREATE TABLE words (n int, word text) PARTITION BY HASH (n);
+                        CREATE TABLE by_number PARTITION OF words
+                            FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+                        CREATE TABLE others PARTITION OF words
+                            FOR VALUES WITH (MODULUS 2, REMAINDER 1) PARTITION BY HASH (word);
+                        CREATE TABLE by_word PARTITION OF others
+                            FOR VALUES WITH (MODULUS 1, REMAINDER 0)
+                        """);
+
+        assertThat(move.succeeds("--check"))
+                .contains("public.by_word: is a hash partition by text", "warning: LC_CTYPE C: ")
+                .doesNotContain("public.by_number: is a hash partition");
     }
 
     @Test
@@ -202,6 +232,8 @@ class MoveInTest {
                         ALTER DATABASE whole SET search_path = "A b", public;
                         ALTER DATABASE whole SET TimeZone = 'Asia/Tokyo';
                         ALTER DATABASE whole SET extra_float_digits = -3;
+                        ALTER DATABASE whole SET quote_all_identifiers = on;
+                        CREATE TABLE languages AS SELECT 'english'::regconfig;
                         REVOKE TEMP ON DATABASE whole FROM PUBLIC; CREATE SCHEMA "A b";
                         CREATE TABLE "A b"."it's" (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
                             at timestamptz DEFAULT now(), f float8 DEFAULT pi(), "ü" jsonb, b bytea,
@@ -479,8 +511,13 @@ class MoveInTest {
         String user = "postgres";
 
         Move(String database, String schema) throws SQLException {
+            this(database, "", schema);
+        }
+
+        /// @param options those of CREATE DATABASE
+        Move(String database, String options, String schema) throws SQLException {
             this.database = database;
-            query(postgres.port(0), "postgres", "CREATE DATABASE " + database);
+            query(postgres.port(0), "postgres", "CREATE DATABASE " + database + " " + options);
             onSource(schema);
         }
 

@@ -76,7 +76,7 @@ final class SourceChecks {
         checkOtherClients();
         checkPrivileges();
         checkTablePrivileges(tables);
-        checkLocale();
+        new ValueChecks(source, tables, findings).run();
         checkRows(tables);
         checkObjects(tables);
         checkCalls();
@@ -170,27 +170,6 @@ final class SourceChecks {
 
     private String user() {
         return "role " + source.value("SELECT current_user");
-    }
-
-    private void checkLocale() {
-        var row =
-                source.rows(
-                                "SELECT pg_encoding_to_char(encoding)"
-                                        + " FROM pg_database WHERE datname = current_database()")
-                        .getFirst();
-        var encoding = "encoding " + row.get(0);
-        if (row.get(0).equals("SQL_ASCII")) {
-            findings.warning(encoding, "text that is not valid UTF-8 will stop the copy");
-        } else if (!row.get(0).equals("UTF8")) {
-            findings.note(encoding, "text is converted to UTF8");
-        }
-        var locale = SourceLocale.of(source);
-        if (!locale.sortsByCodePoints()) {
-            findings.warning(
-                    "collation " + locale.name(),
-                    "a new target database gets this locale if Mainstay has it, but ORDER BY and <"
-                            + " may differ");
-        }
     }
 
     /// Checks for rows that would not arrive. The source's clients can write such rows at any time,

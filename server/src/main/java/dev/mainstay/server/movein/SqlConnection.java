@@ -26,6 +26,7 @@ final class SqlConnection implements AutoCloseable {
             SET statement_timeout = 0; SET lock_timeout = 0; SET idle_session_timeout = 0;
             SET idle_in_transaction_session_timeout = 0; SET row_security = off;
             SET search_path = ''; SET standard_conforming_strings = on;
+            SET quote_all_identifiers = off;
             SET DateStyle = 'ISO, MDY'; SET IntervalStyle = postgres; SET TimeZone = 'UTC';
             SET extra_float_digits = 3; SET bytea_output = hex; SET lc_monetary = 'C';
             SELECT set_config('transaction_timeout', '0', false)

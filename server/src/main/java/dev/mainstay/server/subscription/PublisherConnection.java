@@ -41,6 +41,11 @@ final class PublisherConnection implements AutoCloseable {
                     "idle_in_transaction_session_timeout = 0",
                     "row_security = off");
 
+    /// Has `money` printed as it is read here. A currency without two decimal places keeps its
+    /// form, because an amount of 100 yen would otherwise arrive as 1.00.
+    private static final String PLAIN_MONEY =
+            "SELECT set_config('lc_monetary', 'C', false) WHERE scale(0::money::numeric) = 2";
+
     /// The SQLSTATEs and classes of failures that pass without anybody's help.
     private static final List<String> TRANSIENT = List.of("08", "25", "40", "53", "57", "55006");
 
@@ -73,6 +78,7 @@ final class PublisherConnection implements AutoCloseable {
             for (var setting : SETTINGS) {
                 query("SET " + setting);
             }
+            query(PLAIN_MONEY);
             if (version >= 17) {
                 query("SET transaction_timeout = 0");
             }

@@ -1,0 +1,129 @@
+package dev.mainstay.server.movein;
+
+import java.util.List;
+import java.util.Set;
+
+/// Finds the values that the target would read, hash or compare otherwise than the source does:
+/// those that depend on the encoding, on a locale or on an oid. It only reads.
+final class ValueChecks {
+    /// The start of a query with `containing`: the types that match the condition `%s`, and all
+    /// domains, arrays and row types that contain such a type.
+    private static final String CONTAINING =
+            """
+            WITH RECURSIVE parts (whole, part) AS (
+                    SELECT oid, unnest(ARRAY[typbasetype, typelem]) FROM pg_type
+                    UNION ALL SELECT reltype, atttypid
+                        FROM pg_attribute JOIN pg_class c ON c.oid = attrelid),
+                containing (type) AS (SELECT oid FROM pg_type WHERE %s
+                    UNION SELECT whole FROM parts JOIN containing ON type = part)
+            """;
+
+    /// The hash partitions, at any level, whose key matches the condition `%s`.
+    private static final String HASH_PARTITIONS =
+            """
+            SELECT c.oid FROM pg_class c, pg_partition_ancestors(c.oid), pg_partitioned_table
+            WHERE relispartition AND partrelid = relid AND partstrat = 'h' AND (%s)
+            """;
+
+    private static final String ENUM_KEY =
+            """
+            EXISTS (SELECT FROM pg_opclass
+                WHERE oid = ANY (partclass) AND opcintype = 'anyenum'::regtype)
+            OR EXISTS (SELECT FROM pg_attribute JOIN containing ON type = atttypid
+                WHERE attrelid = partrelid AND attnum = ANY (partattrs))
+            """;
+
+    private final SqlConnection source;
+    private final List<SourceTable> tables;
+    private final Findings findings;
+
+    ValueChecks(SqlConnection source, List<SourceTable> tables, Findings findings) {
+        this.source = source;
+        this.tables = tables;
+        this.findings = findings;
+    }
+
+    void run() {
+        checkEncoding();
+        checkLocale();
+        checkMoney();
+        var query = CONTAINING.formatted("typtype = 'e'") + HASH_PARTITIONS.formatted(ENUM_KEY);
+        for (var table : movedAmong(query)) {
+            findings.error(
+                    table,
+                    "is a hash partition by an enum, whose values have other hashes on the target:"
+                            + " move the database with pg_dump --load-via-partition-root");
+        }
+    }
+
+    private void checkEncoding() {
+        var name = source.value("SHOW server_encoding");
+        if (name.equals("SQL_ASCII")) {
+            findings.warning("encoding " + name, "text that is not valid UTF-8 will stop the copy");
+        } else if (!name.equals("UTF8")) {
+            findings.note("encoding " + name, "text is converted to UTF8");
+            for (var table : movedAmong(HASH_PARTITIONS.formatted("0 <> ANY (partcollation)"))) {
+                findings.warning(
+                        table,
+                        "is a hash partition by text, whose hash depends on the encoding: a key"
+                                + " that is not ASCII can stop the copy");
+            }
+        }
+    }
+
+    private void checkLocale() {
+        var locale = SourceLocale.of(source);
+        if (!locale.sortsByCodePoints()) {
+            findings.warning(
+                    "collation " + locale.name(),
+                    "a new target database gets this locale if Mainstay has it, but ORDER BY and <"
+                            + " may differ");
+        }
+        if (!locale.isIcu()
+                && source.isTrue(
+                        "SELECT datctype IN ('C', 'POSIX') FROM pg_database"
+                                + " WHERE datname = current_database()")) {
+            findings.warning(
+                    "LC_CTYPE C",
+                    "on the target, upper, lower, ILIKE and citext also know the case of letters"
+                            + " outside ASCII. Such letters can make a unique index stop the copy,"
+                            + " and a generated column differ");
+        }
+    }
+
+    /// An amount is stored as a number of its currency's smallest unit, and the target takes that
+    /// unit for a cent. The checksums compare the stored numbers, and so would miss the difference.
+    private void checkMoney() {
+        source.execute("BEGIN; SET LOCAL lc_monetary TO DEFAULT");
+        var sample = source.rows("SELECT 1000::money::text, scale(0::money::numeric)").getFirst();
+        source.execute("ROLLBACK");
+        if (sample.get(0).equals("$1,000.00")) {
+            return;
+        }
+        var query =
+                CONTAINING.formatted("oid = 'money'::regtype")
+                        + "SELECT oid FROM pg_class JOIN containing ON type = reltype";
+        for (var table : movedAmong(query)) {
+            if (sample.get(1).equals("2")) {
+                findings.warning(
+                        table,
+                        "has money, which the target reads and prints as $1,000.00, not as "
+                                + sample.get(0));
+            } else {
+                findings.error(
+                        table,
+                        "has money with %s decimal places, and the target's has 2: store it as numeric"
+                                .formatted(sample.get(1)));
+            }
+        }
+    }
+
+    /// Returns the moved tables whose oids a query returns, as the report names them.
+    private List<String> movedAmong(String query) {
+        var oids = Set.copyOf(source.column(query));
+        return tables.stream()
+                .filter(table -> oids.contains(Long.toString(table.oid())))
+                .map(table -> "table " + table.name())
+                .toList();
+    }
+}
