@@ -70,7 +70,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
                             "The commit times %s are not reliable."
                                     .formatted(unreliable.describe(PointInTime::timeText)))
                     .withHint(
-                            "Give an LSN instead. ha.changes lists the commits after %s."
+                            "Give an LSN or an earlier time. ha.changes lists the commits after %s."
                                     .formatted(LsnText.of(before)));
         }
         long revision = history.revisionAtTime(value, lowest);
@@ -85,7 +85,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
                     .withDetail(
                             "This node's clock shows %s, and the cluster's %s."
                                     .formatted(timeText(now + skew), timeText(now)))
-                    .withHint("Give an LSN instead, or connect to another member.");
+                    .withHint("Connect to another member, or give an LSN.");
         }
         return revision;
     }
