@@ -35,12 +35,13 @@ class LostHostTest {
     @Test
     void anySurvivor_letsANewHostIn_andGivesABackupWithoutAMajority() throws Exception {
         var ours = new OwnAuthority(folder.resolve("n0"));
-        var first = InProcessNode.configure(folder, "n0").with(ours.first());
+        var calm = "ha.election_timeout = 4s";
+        var first = InProcessNode.configure(folder, "n0", calm).with(ours.first());
         var second =
-                InProcessNode.configure(folder, "n1", "node.directory = n0/n1")
+                InProcessNode.configure(folder, "n1", "node.directory = n0/n1", calm)
                         .with(ours.member("n1"));
         var third =
-                InProcessNode.configure(folder, "n2", "node.directory = n0/n2")
+                InProcessNode.configure(folder, "n2", "node.directory = n0/n2", calm)
                         .with(ours.member("n2"));
         var nodes = new ArrayList<>(InProcessNode.found(first, second, third));
         try {
