@@ -552,6 +552,10 @@ class SqlReplicationTest {
 
         // Their timeout is an hour.
         assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
+        if (!old.log().isCutOff()) {
+            // The member had heard of a newer term, and now waits for a leader like any follower.
+            return false;
+        }
         assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.commit(put(later, 0)));
         store.open().close();
         if (failure.state() == SqlState.CANNOT_CONNECT_NOW) {
