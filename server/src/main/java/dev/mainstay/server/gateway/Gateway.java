@@ -52,6 +52,18 @@ public interface Gateway {
     /// acknowledged before this call. Open the view only then.
     void whenStrict(Deadline deadline, Consumer<Readiness> ready);
 
+    /// Like [#whenStrict], but a read lease may replace the question to a majority. A node that
+    /// holds a lease sends no message, and a follower without one may get its answer from the
+    /// leader's lease.
+    default void whenLeased(Deadline deadline, Consumer<Readiness> ready) {
+        whenStrict(deadline, ready);
+    }
+
+    /// Returns whether [#whenLeased] would send no message now. This is a hint, and proves nothing.
+    default boolean holdsReadLease() {
+        return false;
+    }
+
     /// Calls `ready` on the event loop once this node's store contains `revision`.
     void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready);
 

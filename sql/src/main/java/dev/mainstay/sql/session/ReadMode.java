@@ -37,7 +37,7 @@ final class ReadMode {
 
     private Recency.Mode mode(String name) {
         if (name.equals("auto")) {
-            return wasLocal ? Recency.Mode.LOCAL : Recency.Mode.STRICT;
+            return wasLocal ? Recency.Mode.LOCAL : Recency.Mode.LEASED;
         }
         return Recency.Mode.valueOf(name.toUpperCase(Locale.ROOT));
     }

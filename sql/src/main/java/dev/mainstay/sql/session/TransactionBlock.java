@@ -8,7 +8,6 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
-import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,14 +117,13 @@ public final class TransactionBlock {
         var recency = readMode.recency(modes.isLocal());
         current.setRecency(recency);
         // A session that chose to read without the leader does not ask it for locks either.
-        boolean hasLeader =
-                recency.mode() == Recency.Mode.STRICT || !transactions.store().isStandby();
+        boolean hasLeader = recency.isLinearizable() || !transactions.store().isStandby();
         current.tables().setLocksReads(!modes.isLocal() && !context.role.isStandby() && hasLeader);
         if (!modes.hasSnapshot()) {
             current.tables().deferSnapshot();
         }
         boolean isKept = modes.isSnapshotKept();
-        boolean mayAssume = proof.isDeferred() && !isKept && recency.mode() == Recency.Mode.STRICT;
+        boolean mayAssume = proof.isDeferred() && !isKept && recency.isLinearizable();
         if (!mayAssume || !transactions.leaderSnapshots().beginStatement(current)) {
             current.beginStatement(isKept || proof != ReadProof.NONE);
         }

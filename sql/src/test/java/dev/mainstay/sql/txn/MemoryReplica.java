@@ -273,7 +273,7 @@ public final class MemoryReplica implements ReplicatedStore {
         if (paused != null) {
             return paused;
         }
-        if (recency.mode() == Recency.Mode.STRICT) {
+        if (recency.isLinearizable()) {
             proofs.incrementAndGet();
             learn();
         }

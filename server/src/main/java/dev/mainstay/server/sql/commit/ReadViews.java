@@ -50,6 +50,7 @@ final class ReadViews {
         waits.awaitPosition(recency.lsn());
         switch (recency.mode()) {
             case STRICT -> waits.awaitReady(ready -> gateway.whenStrict(waits.deadline(), ready));
+            case LEASED -> waits.awaitReady(ready -> gateway.whenLeased(waits.deadline(), ready));
             case BOUNDED -> {
                 var elsewhere = openOnLeaderIfStale(recency);
                 if (elsewhere != null) {

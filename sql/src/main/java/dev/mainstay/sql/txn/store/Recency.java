@@ -8,6 +8,7 @@ package dev.mainstay.sql.txn.store;
 public record Recency(Mode mode, long staleMillis, WhenStale whenStale, long lsn) {
 
     public static final Recency STRICT = new Recency(Mode.STRICT, 0, WhenStale.WAIT, 0);
+    public static final Recency LEASED = new Recency(Mode.LEASED, 0, WhenStale.WAIT, 0);
 
     /// The values of `ha.stale_action`.
     public enum WhenStale {
@@ -19,13 +20,21 @@ public record Recency(Mode mode, long staleMillis, WhenStale whenStale, long lsn
 
     /// The values of `ha.read_mode`.
     public enum Mode {
-        /// Every commit that was acknowledged to any client.
+        /// Every commit that was acknowledged to any client, as a majority confirms.
         STRICT,
+        /// The same commits, which a read lease may prove without a majority. This is what `auto`
+        /// means in a session that can write.
+        LEASED,
         /// Every commit up to an LSN that the session names.
         SESSION,
         BOUNDED,
         /// Whatever this node has applied.
         LOCAL
+    }
+
+    /// Returns whether a snapshot has every commit that was acknowledged before it was taken.
+    public boolean isLinearizable() {
+        return mode == Mode.STRICT || mode == Mode.LEASED;
     }
 
     public boolean isLocal() {
