@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,6 +20,7 @@ public final class PostgresServers implements AutoCloseable {
     private final Path home;
     private final int basePort;
     private final int count;
+    private final Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "C"));
     private final Thread onExit = new Thread(this::cleanUp, "postgres-clean-up");
 
     private PostgresServers(Path programs, Path home, int basePort, int count) {
@@ -126,6 +128,16 @@ public final class PostgresServers implements AutoCloseable {
                 "start");
     }
 
+    /// Compiles a locale of the C library, such as `ja_JP`, and restarts the primary. The primary
+    /// then knows the locale as `ja_JP.UTF-8`, but no longer the machine's archive of locales.
+    public void addLocale(String name) throws IOException {
+        var folder = Files.createDirectories(home.resolve("locales"));
+        var file = folder.resolve(name + ".UTF-8").toString();
+        run(List.of("localedef", "-i", name, "-f", "UTF-8", file));
+        environment.put("LOCPATH", folder.toString());
+        restart(0, "fast");
+    }
+
     /// Stops a server, and starts it again.
     ///
     /// @param mode `fast`, or `immediate` for a crash
@@ -166,8 +178,8 @@ public final class PostgresServers implements AutoCloseable {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    private static void run(List<String> line) throws IOException {
-        var ran = ExternalCommand.run(line, Map.of("LC_ALL", "C"), "", COMMAND);
+    private void run(List<String> line) throws IOException {
+        var ran = ExternalCommand.run(line, environment, "", COMMAND);
         if (!ran.succeeded()) {
             throw new IOException(String.join(" ", line) + ": " + ran.out() + ran.err());
         }

@@ -97,6 +97,7 @@ class MoveInTest {
                         "wal_level=logical",
                         "max_prepared_transactions=2",
                         "authentication_timeout=600");
+        postgres.addLocale("ja_JP");
         cluster = MainstayCluster.startCalm(Integer.getInteger("nodes", 3));
     }
 
@@ -218,6 +219,61 @@ class MoveInTest {
         assertThat(move.succeeds("--check"))
                 .contains("public.by_word: is a hash partition by text", "warning: LC_CTYPE C: ")
                 .doesNotContain("public.by_number: is a hash partition");
+    }
+
+    @Test
+    void hashKeysInAnotherEncoding_areRefused_unlessTheyAreAscii() throws Exception {
+        var move =
+                new Move(
+                        "hashed",
+                        "TEMPLATE template0 ENCODING WIN1252 LOCALE 'C'",
+                        """
+                        CREATE TABLE w ("A word" text, j jsonb, note text) PARTITION BY HASH ("A word");
+                        CREATE TABLE e (LIKE w) PARTITION BY HASH (left("A word", 1), (j ->> 0));
+                        CREATE TABLE w0 PARTITION OF w FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+                        CREATE TABLE w1 PARTITION OF w FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+                        CREATE TABLE e0 PARTITION OF e FOR VALUES WITH (MODULUS 1, REMAINDER 0)
+                            PARTITION BY LIST (note);
+                        CREATE TABLE e00 PARTITION OF e0 DEFAULT; CREATE TABLE odd (t text);
+                        INSERT INTO w SELECT g, NULL, 'é' FROM generate_series(1, 20) g;
+                        INSERT INTO w SELECT 'é' || g FROM generate_series(1, 20) g;
+                        INSERT INTO e VALUES ('aé', '["é"]'); INSERT INTO odd VALUES (chr(129))
+                        """);
+
+        assertThat(move.fails("--check"))
+                .contains(
+                        "error: table public.w0: is a hash partition with keys that are not ASCII",
+                        "error: table public.w1: is a hash partition with keys",
+                        "error: table public.e00: is a hash partition with keys",
+                        "error: table public.odd: has text that cannot be converted");
+
+        move.onSource(
+                """
+                DELETE FROM w WHERE note IS NULL; UPDATE e SET j = '["e", "é"]';
+                UPDATE odd SET t = '€'; SELECT pg_stat_force_next_flush()
+                """);
+        move.onSource("SELECT pg_stat_reset()");
+        assertThat(move.succeeds("--cut-over")).contains("All checksums agree");
+        assertThat(move.onTarget("TABLE odd")).containsExactly("€");
+    }
+
+    @Test
+    void theCheck_refusesMoneyWithoutTwoDecimals_andBytesThatAreNoText() throws Exception {
+        var move =
+                new Move(
+                        "yen",
+                        "TEMPLATE template0 ENCODING SQL_ASCII LOCALE 'C'",
+                        """
+                        CREATE DOMAIN price AS money; CREATE TABLE prices (p price[]);
+                        CREATE TABLE bytes AS SELECT chr(233); CREATE TABLE fine AS SELECT 'é'::text;
+                        ALTER DATABASE yen SET lc_monetary = 'ja_JP.UTF-8'
+                        """);
+
+        assertThat(move.fails("--check"))
+                .contains(
+                        "error: table public.prices: has money with 0 decimal places",
+                        "error: table public.bytes: has text that cannot be converted")
+                .doesNotContain("error: table public.fine");
     }
 
     @Test

@@ -37,7 +37,7 @@ final class Checksums {
     }
 
     private static String query(SourceTable table) {
-        var hash = "md5(convert_to(ROW(" + table.columns() + ")::text, 'UTF8'))";
+        var hash = "md5(" + table.rowInUtf8() + ")";
         return "SELECT count(*), sum(('x' || left(%s, 16))::bit(64)::bigint) FROM ONLY %s"
                 .formatted(hash, table.sql());
     }

@@ -45,6 +45,11 @@ record SourceTable(
                     + FROM_RELATIONS
                     + "AND relkind = 'r' ORDER BY 2";
 
+    /// Returns the expression for a row's text, as bytes in UTF-8.
+    String rowInUtf8() {
+        return "convert_to(ROW(" + columns + ")::text, 'UTF8')";
+    }
+
     static List<SourceTable> all(SqlConnection source, Set<String> leftOut) {
         return source.rows(TABLES).stream()
                 .map(row ->

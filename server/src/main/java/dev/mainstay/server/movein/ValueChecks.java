@@ -1,5 +1,6 @@
 package dev.mainstay.server.movein;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 
@@ -18,10 +19,14 @@ final class ValueChecks {
                     UNION SELECT whole FROM parts JOIN containing ON type = part)
             """;
 
-    /// The hash partitions, at any level, whose key matches the condition `%s`.
+    /// The hash partitions, at any level, whose key matches the condition `%s`. The second column
+    /// lists the columns and expressions of the key.
     private static final String HASH_PARTITIONS =
             """
-            SELECT c.oid FROM pg_class c, pg_partition_ancestors(c.oid), pg_partitioned_table
+            SELECT c.oid, concat_ws(', ', pg_get_expr(partexprs, partrelid),
+                (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
+                    WHERE attrelid = partrelid AND attnum = ANY (partattrs)))
+            FROM pg_class c, pg_partition_ancestors(c.oid), pg_partitioned_table
             WHERE relispartition AND partrelid = relid AND partstrat = 'h' AND (%s)
             """;
 
@@ -31,6 +36,14 @@ final class ValueChecks {
                 WHERE oid = ANY (partclass) AND opcintype = 'anyenum'::regtype)
             OR EXISTS (SELECT FROM pg_attribute JOIN containing ON type = atttypid
                 WHERE attrelid = partrelid AND attnum = ANY (partattrs))
+            """;
+
+    /// Whether a key can hold text, as an array, a row or a range also can.
+    private static final String TEXT_KEY =
+            """
+            EXISTS (SELECT FROM pg_opclass o JOIN pg_type t ON t.oid = opcintype
+                WHERE o.oid = ANY (partclass) AND typname <> 'bytea' AND typcategory <> 'N'
+                    AND (typlen < 0 OR typcollation <> 0))
             """;
 
     private final SqlConnection source;
@@ -58,16 +71,72 @@ final class ValueChecks {
 
     private void checkEncoding() {
         var name = source.value("SHOW server_encoding");
+        if (name.equals("UTF8")) {
+            return;
+        }
         if (name.equals("SQL_ASCII")) {
-            findings.warning("encoding " + name, "text that is not valid UTF-8 will stop the copy");
-        } else if (!name.equals("UTF8")) {
+            findings.warning(
+                    "encoding " + name, "tables must get only valid UTF-8 until the cut-over");
+        } else {
             findings.note("encoding " + name, "text is converted to UTF8");
-            for (var table : movedAmong(HASH_PARTITIONS.formatted("0 <> ANY (partcollation)"))) {
-                findings.warning(
-                        table,
-                        "is a hash partition by text, whose hash depends on the encoding: a key"
-                                + " that is not ASCII can stop the copy");
+            checkHashKeys();
+        }
+        // Each byte of LATIN1 is a character of Unicode.
+        if (!name.equals("LATIN1")) {
+            tables.forEach(this::checkConversion);
+        }
+    }
+
+    /// A text is hashed by its bytes, which the conversion changes unless the text is ASCII.
+    private void checkHashKeys() {
+        var keys = new HashMap<Long, String>();
+        for (var row : source.rows(HASH_PARTITIONS.formatted(TEXT_KEY))) {
+            keys.merge(Long.valueOf(row.get(0)), row.get(1), (one, other) -> one + ", " + other);
+        }
+        for (var table : tables) {
+            var key = keys.get(table.oid());
+            if (key == null) {
+                continue;
             }
+            if (hasRow(table, "ROW(" + key + ")::text COLLATE \"C\" ~ '[^\\x01-\\x7f]'")) {
+                findings.error(
+                        "table " + table.name(),
+                        "is a hash partition with keys that are not ASCII, which have other hashes"
+                                + " in UTF8: move the database with pg_dump"
+                                + " --load-via-partition-root");
+            } else {
+                findings.warning(
+                        "table " + table.name(),
+                        "is a hash partition by text, and must get only ASCII keys until the"
+                                + " cut-over");
+            }
+        }
+    }
+
+    private void checkConversion(SourceTable table) {
+        try {
+            var _ = hasRow(table, table.rowInUtf8() + " IS NULL");
+        } catch (MoveInFailure e) {
+            if (!Set.of("22021", "22P05").contains(e.sqlState())) {
+                throw e;
+            }
+            findings.error(
+                    "table " + table.name(),
+                    "has text that cannot be converted to UTF8: " + e.reason());
+        }
+    }
+
+    /// Returns false too if the user may not read the table, which [SourceChecks] reports.
+    private boolean hasRow(SourceTable table, String condition) {
+        try {
+            return source.isTrue(
+                    "SELECT EXISTS (SELECT FROM ONLY %s WHERE %s)"
+                            .formatted(table.sql(), condition));
+        } catch (MoveInFailure e) {
+            if (!e.sqlState().equals("42501")) {
+                throw e;
+            }
+            return false;
         }
     }
 
