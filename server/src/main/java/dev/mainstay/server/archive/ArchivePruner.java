@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +77,11 @@ final class ArchivePruner {
                             state.steadyMicros(),
                             settings.retention(),
                             settings.backupInterval());
-            findObsolete(timeline, listing, reviewOtherTimelines(timeline, settings, start));
+            var horizon = findOwnHorizon(timeline, start);
+            if (horizon.isPresent()) {
+                findOldTimeline(timeline, settings, start);
+                findObsolete(timeline, listing, horizon.getAsLong());
+            }
             timeline.files().deleteUnfinished(timeline.name());
         }
         var sliceEnd = Deadline.in(SLICE);
@@ -94,20 +99,40 @@ final class ArchivePruner {
         return !obsolete.isEmpty();
     }
 
-    /// Chooses the next old timeline to delete, and returns the time from which the cluster's own
-    /// timeline must stay restorable. The cluster may lack the right to another cluster's files,
-    /// which must not stop its own archiving.
-    private long reviewOtherTimelines(
+    /// Returns the time from which the cluster's own timeline must stay restorable; empty if a
+    /// timeline that may continue it cannot be read. Only a promoted cluster continues a timeline,
+    /// and a promotion keeps the cluster's id.
+    private static OptionalLong findOwnHorizon(ArchiveFolder timeline, long periodStart) {
+        try {
+            var sameId =
+                    ArchiveFolder.all(timeline.files()).stream()
+                            .filter(other -> other.clusterId() == timeline.clusterId())
+                            .toList();
+            if (sameId.size() <= 1) {
+                return OptionalLong.of(periodStart);
+            }
+            var tree = TimelineTree.read(timeline.files(), sameId);
+            return OptionalLong.of(
+                    new OldTimelines(tree, ArchivedTimeline.read(timeline), periodStart)
+                            .ownHorizonMicros());
+        } catch (IOException e) {
+            LOG.warn(
+                    "deletes nothing from the archive, because a promoted cluster may need it: {}",
+                    ArchiveTask.describe(e));
+            return OptionalLong.empty();
+        }
+    }
+
+    /// Chooses the next old timeline to delete. The cluster may lack the right to another cluster's
+    /// files, which must stop neither its archiving nor the pruning of its own timeline.
+    private void findOldTimeline(
             ArchiveFolder timeline, ArchiveSettings settings, long periodStart) {
-        long now = state.nowMicros();
-        long horizon = periodStart;
+        long silent = state.nowMicros() - TimeUnit.MICROSECONDS.convert(settings.timeout());
         try {
             if (ArchiveFolder.all(timeline.files()).size() > 1) {
                 var tree = TimelineTree.read(timeline.files());
-                var others = new OldTimelines(tree, ArchivedTimeline.read(timeline), horizon);
-                horizon = others.ownHorizonMicros();
-                var found =
-                        others.obsolete(now - TimeUnit.MICROSECONDS.convert(settings.timeout()));
+                var others = new OldTimelines(tree, ArchivedTimeline.read(timeline), periodStart);
+                var found = others.obsolete(silent);
                 if (!found.isEmpty()) {
                     oldFiles.addAll(OldTimelines.files(found.getFirst()));
                     old = found.getFirst().folder();
@@ -116,7 +141,6 @@ final class ArchivePruner {
         } catch (IOException e) {
             LOG.warn("keeps the archive's other timelines: {}", ArchiveTask.describe(e));
         }
-        return horizon;
     }
 
     private void deleteNext(ArchiveFolder timeline) {

@@ -80,7 +80,7 @@ final class LeaderArchiver implements ArchiveTask {
         var request = flushRequest.getAndSet(null);
         try {
             if (request != null) {
-                shipRest(monitor);
+                shipRest(false, monitor);
                 request.complete(true);
             }
         } finally {
@@ -91,7 +91,7 @@ final class LeaderArchiver implements ArchiveTask {
     }
 
     /// Archives what is committed, because this member may never write to the timeline again.
-    private void shipRest(TransferMonitor monitor) throws IOException {
+    private void shipRest(boolean isLeaving, TransferMonitor monitor) throws IOException {
         var status = state.status();
         if (status.isOpen() && log.leadingTerm() != 0 && !gateway.isDiverged()) {
             disconnect();
@@ -103,7 +103,7 @@ final class LeaderArchiver implements ArchiveTask {
                                 state,
                                 new ArchiveFolder(files, status.timeline()),
                                 term)
-                        .shipRest(monitor);
+                        .shipRest(isLeaving, monitor);
             }
         }
     }
@@ -115,7 +115,7 @@ final class LeaderArchiver implements ArchiveTask {
         boolean isLeft = connection != null && !settings.url().equals(state.status().url());
         try {
             if (isLeft || (isFenced && !wasFenced)) {
-                shipRest(monitor);
+                shipRest(isLeft, monitor);
             }
         } catch (IOException e) {
             LOG.warn("leaves the archive without the newest commits: {}", ArchiveTask.describe(e));
@@ -126,8 +126,9 @@ final class LeaderArchiver implements ArchiveTask {
 
     @Override
     public void step(ArchiveSettings settings, TransferMonitor monitor) throws IOException {
-        serveFlush(monitor);
+        // A flush disconnects, after which the archive would not count as one that works.
         finishTimeline(settings, monitor);
+        serveFlush(monitor);
         long leading = gateway.isDiverged() ? 0 : gateway.leadingTerm();
         if (leading != term || !settings.equals(lastSettings)) {
             disconnect();

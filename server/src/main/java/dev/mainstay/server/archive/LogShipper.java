@@ -110,13 +110,18 @@ final class LogShipper {
     }
 
     /// Archives what is committed without asking the other members, which may have stopped.
-    void shipRest(TransferMonitor monitor) throws IOException {
+    ///
+    /// @param isLeaving whether `ha.archive` no longer names this archive
+    void shipRest(boolean isLeaving, TransferMonitor monitor) throws IOException {
         // The mark must not be before the fence, so the fence is read first.
         boolean isFenced = gateway.isFenced();
         var end = StateDigest.of(gateway.store());
         checkAccess();
         if (isFenced) {
             TimelineHistory.markFenced(timeline, end.position().lsn());
+        }
+        if (isLeaving) {
+            TimelineHistory.markLeft(timeline, end.position().lsn());
         }
         if (end.position().index() > archivedIndex) {
             var _ = shipPoints(monitor);

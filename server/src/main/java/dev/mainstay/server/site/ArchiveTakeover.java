@@ -92,7 +92,8 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
         }
     }
 
-    /// Returns why a state may lack something that the archive has; empty if it has everything.
+    /// Returns why a state may lack something that the archive has or knows of; empty if it has
+    /// everything.
     static String findUnread(
             ArchiveReader archive, long index, Timelines timelines, boolean isReplaceable)
             throws IOException {
@@ -104,7 +105,7 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
         }
         long end = followed.timeline().lastIndex();
         if (index >= end) {
-            return "";
+            return followed.timeline().describeLeaving();
         }
         var lag = "it is at log index %d, and the primary had reached %d".formatted(index, end);
         try {

@@ -113,6 +113,10 @@ final class SimulatedCluster implements AutoCloseable {
         return id;
     }
 
+    Store store() {
+        return store;
+    }
+
     ModelHistory history() {
         return history;
     }
@@ -305,7 +309,11 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     void runLeader() throws IOException {
-        leader.step(world.settings, TransferMonitor.NONE);
+        runLeader(world.settings);
+    }
+
+    void runLeader(ArchiveSettings settings) throws IOException {
+        leader.step(settings, TransferMonitor.NONE);
     }
 
     void runMember() throws IOException {

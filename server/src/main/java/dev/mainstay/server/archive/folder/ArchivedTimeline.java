@@ -102,6 +102,15 @@ public record ArchivedTimeline(
         return history.fencedLsn() >= lastLsn();
     }
 
+    /// Returns a sentence if the timeline ends because `ha.archive` was changed, and otherwise an
+    /// empty text. A cluster that returns to the timeline advances the LSN.
+    public String describeLeaving() {
+        return history.leftLsn() < lastLsn()
+                ? ""
+                : "the timeline %s ends at %s because ha.archive was changed: the cluster or another archive may have later commits"
+                        .formatted(name(), LogPoint.timeText(untilMicros()));
+    }
+
     public boolean hasClusterOf(ArchivedTimeline other) {
         return folder.clusterId() == other.folder.clusterId();
     }

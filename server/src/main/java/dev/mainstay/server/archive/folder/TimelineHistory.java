@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// @param earlier how far each other timeline was when this one began. A timeline that is further
 ///   now has gone on beside this one, whatever the clocks of the two clusters say
 /// @param fencedLsn the LSN at which the cluster was last fenced; -1 if it never was
+/// @param leftLsn the LSN at which `ha.archive` last ceased to name this archive; -1 if it never did
 /// @param isRecorded whether the timeline has recorded its beginning
 public record TimelineHistory(
         @Nullable Parent parent,
         Map<String, Progress> earlier,
         long fencedLsn,
+        long leftLsn,
         boolean isRecorded) {
 
     private static final String FOLDER = "history";
@@ -46,6 +48,7 @@ public record TimelineHistory(
     private static final Pattern EARLIER =
             Pattern.compile("after-" + TIMELINE + "-to" + NUMBER + "-until" + NUMBER);
     private static final Pattern FENCED = Pattern.compile("fenced-" + NUMBER);
+    private static final Pattern LEFT = Pattern.compile("left-" + NUMBER);
 
     /// @param fork the last position that the timeline shares with its parent
     /// @param promotedMicros the time of the promotion that began the timeline; 0 if none did
@@ -69,11 +72,13 @@ public record TimelineHistory(
         Parent parent = null;
         var earlier = new HashMap<String, Progress>();
         long fencedLsn = -1;
+        long leftLsn = -1;
         var names = timeline.files().list(timeline.path(FOLDER), "").keySet();
         for (var name : names) {
             var link = PARENT.matcher(name);
             var other = EARLIER.matcher(name);
             var fenced = FENCED.matcher(name);
+            var left = LEFT.matcher(name);
             if (link.matches()) {
                 parent =
                         new Parent(
@@ -88,9 +93,11 @@ public record TimelineHistory(
                                 Long.parseLong(other.group(2)), Long.parseLong(other.group(3))));
             } else if (fenced.matches()) {
                 fencedLsn = Math.max(fencedLsn, Long.parseLong(fenced.group(1)));
+            } else if (left.matches()) {
+                leftLsn = Math.max(leftLsn, Long.parseLong(left.group(1)));
             }
         }
-        return new TimelineHistory(parent, earlier, fencedLsn, names.contains(PROMOTIONS));
+        return new TimelineHistory(parent, earlier, fencedLsn, leftLsn, names.contains(PROMOTIONS));
     }
 
     /// Records the beginning of a new timeline, before anything is archived in it.
@@ -129,6 +136,11 @@ public record TimelineHistory(
     /// Records that the cluster has stopped at `lsn`, because another site takes over.
     public static void markFenced(ArchiveFolder timeline, long lsn) throws IOException {
         timeline.touch(FOLDER + "/fenced-" + lsn);
+    }
+
+    /// Records that the cluster goes on after `lsn` without this archive.
+    public static void markLeft(ArchiveFolder timeline, long lsn) throws IOException {
+        timeline.touch(FOLDER + "/left-" + lsn);
     }
 
     /// Returns the promotions in the history of the cluster that writes a recorded timeline, as its

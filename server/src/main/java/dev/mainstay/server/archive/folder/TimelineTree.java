@@ -23,8 +23,13 @@ public final class TimelineTree {
     }
 
     public static TimelineTree read(ArchiveFiles files) throws IOException {
+        return read(files, ArchiveFolder.all(files));
+    }
+
+    /// Reads only some of an archive's timelines.
+    public static TimelineTree read(ArchiveFiles files, List<ArchiveFolder> folders) throws IOException {
         var all = new ArrayList<ArchivedTimeline>();
-        for (var folder : ArchiveFolder.all(files)) {
+        for (var folder : folders) {
             all.add(ArchivedTimeline.read(folder));
         }
         return new TimelineTree(files, all);

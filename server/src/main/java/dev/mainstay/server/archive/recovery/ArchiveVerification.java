@@ -62,6 +62,7 @@ public final class ArchiveVerification {
         var current = tree.current(candidates);
         for (var timeline : current) {
             var _ = TimelineChoice.requireEnd(tree.lineage(timeline));
+            TimelineChoice.sayIfLeft(timeline, progress);
         }
         if (current.size() > 1) {
             progress.say(

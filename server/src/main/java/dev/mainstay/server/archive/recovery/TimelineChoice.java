@@ -56,7 +56,15 @@ record TimelineChoice(
             progress.say(
                     "the cluster of this timeline was fenced: another site may have later commits");
         }
+        sayIfLeft(lineage.timeline(), progress);
         return new Chosen(lineage, end);
+    }
+
+    static void sayIfLeft(ArchivedTimeline timeline, RecoveryProgress progress) {
+        var leaving = timeline.describeLeaving();
+        if (!leaving.isEmpty()) {
+            progress.say(leaving);
+        }
     }
 
     /// Returns the last position of a lineage. Refuses to pass off an older state as the newest.
@@ -251,10 +259,13 @@ record TimelineChoice(
                                 : "\n" + RecoveryPlan.describeLoss(timeline.folder(), lost));
             }
         }
+        for (var timeline : tree.current(candidates)) {
+            var leaving = timeline.describeLeaving();
+            if (!leaving.isEmpty()) {
+                return new IOException(text + "\n" + leaving);
+            }
+        }
         return new IOException(
-                text
-                        + "\n"
-                        + "A running cluster archives its newest commits at: SELECT"
-                        + " pg_switch_wal()");
+                text + "\nA running cluster archives its newest commits at: SELECT pg_switch_wal()");
     }
 }

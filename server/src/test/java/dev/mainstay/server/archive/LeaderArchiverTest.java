@@ -1,0 +1,132 @@
+package dev.mainstay.server.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.server.archive.SimulatedCluster.World;
+import dev.mainstay.server.archive.folder.ArchiveFolder;
+import dev.mainstay.server.archive.folder.ArchiveReader;
+import dev.mainstay.server.archive.recovery.RecoveryPlan;
+import dev.mainstay.server.archive.recovery.RecoveryProgress;
+import dev.mainstay.server.archive.recovery.RecoveryTarget;
+import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.TransferMonitor;
+import dev.mainstay.server.config.ArchiveAccess;
+import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.site.PromotionSteps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the leader does to an archive that it cannot read whole, or that it leaves.
+class LeaderArchiverTest implements RecoveryProgress {
+
+    private static final String LEFT = "because ha.archive was changed";
+
+    @TempDir private Path folder;
+
+    private final AtomicLong clock = new AtomicLong(1_700_000_000_000_000L);
+    private final Random random = new Random(1);
+    private final List<String> said = new ArrayList<>();
+    private ArchiveFiles files;
+    private SimulatedCluster cluster;
+
+    @Override
+    public TransferMonitor begin(String phase, long bytes) {
+        return TransferMonitor.NONE;
+    }
+
+    @Override
+    public void say(String line) {
+        said.add(line);
+    }
+
+    private static ArchiveSettings settings(String url) {
+        var period = Duration.ofSeconds(30);
+        return new ArchiveSettings(url, Duration.ofNanos(1), period, Duration.ZERO, period, 0);
+    }
+
+    @BeforeEach
+    void beginArchive() throws Exception {
+        var lines = List.of("node.name = n0", "node.directory = n0");
+        var config = ConfigLoader.load(Files.write(folder.resolve("node.conf"), lines));
+        Files.createDirectories(config.directory());
+        files = ArchiveFiles.open("file://" + folder.resolve("archive"), ArchiveAccess.DEFAULT);
+        var world = new World(folder, clock, config, settings(files.url()));
+        cluster = new SimulatedCluster(world, 7, false, world.newDirectory(), new ModelHistory());
+        cluster.elect();
+        backUp();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /// Lets the retention pass, and has a new leader take a base backup and prune.
+    private void backUp() throws IOException {
+        clock.addAndGet(40_000_000);
+        cluster.elect();
+        cluster.commit(random);
+        cluster.runLeader();
+        cluster.runMember();
+        cluster.runLeader();
+    }
+
+    /// Creates a timeline whose log cannot be listed.
+    private Path addUnreadable(long clusterId) throws IOException {
+        var name = ArchiveFolder.create(files, clusterId, false, clock.get()).name();
+        return Files.createFile(folder.resolve("archive").resolve(name).resolve("log"));
+    }
+
+    @Test
+    void nothingIsPruned_whileATimelineThatMayBeAPromotedChild_cannotBeListed() throws IOException {
+        var own = new ArchiveFolder(files, cluster.status().timeline());
+        var first = own.backups().getFirst();
+        var obstacle = addUnreadable(cluster.id());
+        var _ = addUnreadable(cluster.id() + 1);
+        backUp();
+        backUp();
+        assertThat(own.backups()).hasSize(3);
+        assertThat(cluster.status().failures().count()).isZero();
+
+        Files.delete(obstacle);
+        backUp();
+        assertThat(own.backups()).doesNotContain(first);
+    }
+
+    @Test
+    void anArchiveThatTheClusterHasLeft_saysSo_untilTheClusterReturns() throws IOException {
+        cluster.commit(random);
+        cluster.runLeader(settings(""));
+        cluster.commit(random);
+
+        var _ = RecoveryPlan.of(files, null, RecoveryTarget.NEWEST, this);
+        assertThat(said).anyMatch(line -> line.contains(LEFT));
+        assertThatThrownBy(() -> RecoveryPlan.of(files, null, RecoveryTarget.ofLsn("1/0"), this))
+                .hasMessageContaining(LEFT);
+        assertThat(findUnread()).contains(LEFT);
+
+        cluster.runLeader();
+        said.clear();
+        var _ = RecoveryPlan.of(files, null, RecoveryTarget.NEWEST, this);
+        assertThat(said).isEmpty();
+        assertThat(findUnread()).isEmpty();
+    }
+
+    /// Returns why a standby with the cluster's present state would not be promoted.
+    private String findUnread() throws IOException {
+        try (var reader = ArchiveReader.open(files.url(), ArchiveAccess.DEFAULT, null, "")) {
+            return PromotionSteps.findUnread(reader, cluster.store(), false);
+        }
+    }
+}
