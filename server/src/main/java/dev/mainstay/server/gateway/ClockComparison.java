@@ -10,8 +10,6 @@ import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -149,16 +147,18 @@ public final class ClockComparison implements EntryClock {
                                 skew > 0 ? "ahead of" : "behind"));
             }
         }
-        long ahead = commitsAheadMicros();
-        if (ahead > TOLERANCE_MICROS) {
-            var end = Instant.EPOCH.plus(gateway.store().position().micros(), ChronoUnit.MICROS);
-            problems.add(
-                    String.format(
-                            Locale.ROOT,
-                            "the clock is %.1f s behind the last commit time: AS OF and restores"
-                                    + " need an LSN for the commits until %s",
-                            ahead / 1e6,
-                            end.truncatedTo(ChronoUnit.SECONDS)));
+        try (var view = gateway.store().openReadView()) {
+            long now = gateway.clock().micros();
+            long ahead = view.position().micros() - now;
+            if (ahead > TOLERANCE_MICROS) {
+                var jump = view.history().clockJumps(now).jumps().getLast();
+                problems.add(
+                        String.format(
+                                Locale.ROOT,
+                                "the clock is %.1f s behind the last commit time: AS OF and restores need an LSN for the commits until %s",
+                                ahead / 1e6,
+                                ClockJumps.timeText(jump.expectedEnd())));
+            }
         }
         return problems;
     }

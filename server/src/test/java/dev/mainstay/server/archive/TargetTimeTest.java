@@ -95,13 +95,16 @@ class TargetTimeTest implements RecoveryProgress {
         for (int i = 0; i < 5; i++) {
             commit('-');
         }
+        var end = "and %s are".formatted(LogPoint.timeText(cluster.position().micros() + SECOND));
         setError(0);
         long after = commit('d');
         commit('-');
         assertThat(restore(before)).isEqualTo("ab");
         assertRefused(during);
         assertThatThrownBy(() -> ArchiveRestore.checked(plan(after), this))
-                .hasMessageContaining("a state before that is --target-lsn");
+                .hasMessageContaining("a state before that is --target-lsn")
+                .hasMessageContaining(end);
+        assertThatThrownBy(() -> restore(after)).hasMessageContaining(end);
         clock.addAndGet(3 * HOUR);
         long caughtUp = commit('e');
         commit('f');

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import static dev.mainstay.statemachine.mvcc.ClockJumps.timeText;
+
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -9,21 +11,12 @@ import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.LsnText;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 
 /// The point at which a reader wants to see the past: a commit time or an LSN.
 ///
 /// @param value an LSN, or microseconds since 1970
 /// @param text the point as errors and `SHOW` print it
 public record PointInTime(boolean isLsn, long value, String text) {
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
-                    .withZone(ZoneOffset.UTC);
 
     /// Returns whether a state has every commit up to this point.
     boolean isReachedBy(Position position) {
@@ -68,7 +61,7 @@ public record PointInTime(boolean isLsn, long value, String text) {
                                     + ", because the cluster's clock has jumped")
                     .withDetail(
                             "The commit times %s are not reliable."
-                                    .formatted(unreliable.describe(PointInTime::timeText)))
+                                    .formatted(unreliable.describe()))
                     .withHint(
                             "Give an LSN or an earlier time. ha.changes lists the commits after %s."
                                     .formatted(LsnText.of(before)));
@@ -88,10 +81,6 @@ public record PointInTime(boolean isLsn, long value, String text) {
                     .withHint("Connect to another member, or give an LSN.");
         }
         return revision;
-    }
-
-    private static String timeText(long micros) {
-        return TIME.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
     }
 
     static SqlException tooOld(String point, ReadView view, int database) {

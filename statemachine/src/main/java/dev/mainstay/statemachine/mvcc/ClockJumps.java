@@ -2,10 +2,14 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The jumps of the cluster's clock, as the timestamps of the log's entries show them, and the
@@ -37,6 +41,10 @@ public record ClockJumps(List<Jump> jumps) {
 
     private static final long OPEN = Long.MAX_VALUE;
     private static final int JUMPS_MAX = 64;
+    private static final long SECOND = 1_000_000;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
 
     /// A run of entries whose timestamps were behind the commit times.
     ///
@@ -57,6 +65,12 @@ public record ClockJumps(List<Jump> jumps) {
                     : new Jump(high, lowest, Math.max(last, timestamp), resumed);
         }
 
+        /// Returns the time until which commit times stand still while the run lasts. It is a whole
+        /// second, so that it is the same for a reader that has missed the run's first entries.
+        public long expectedEnd() {
+            return (high / SECOND + 1) * SECOND;
+        }
+
         private long distance() {
             return (isBackward() ? first : resumed) - high;
         }
@@ -72,13 +86,13 @@ public record ClockJumps(List<Jump> jumps) {
     public record Interval(long from, long until) {
 
         /// Returns words such as "between A and B".
-        public String describe(LongFunction<String> time) {
+        public String describe() {
             if (from == Long.MIN_VALUE) {
-                return until == OPEN ? "so far" : "before " + time.apply(until);
+                return until == OPEN ? "so far" : "before " + timeText(until);
             }
             return until == OPEN
-                    ? "after " + time.apply(from)
-                    : "between " + time.apply(from) + " and " + time.apply(until);
+                    ? "after " + timeText(from)
+                    : "between " + timeText(from) + " and " + timeText(until);
         }
     }
 
@@ -94,6 +108,11 @@ public record ClockJumps(List<Jump> jumps) {
 
     public ClockJumps {
         jumps = List.copyOf(jumps);
+    }
+
+    /// Formats a commit time as PostgreSQL does in UTC.
+    public static String timeText(long micros) {
+        return TIME.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
     }
 
     /// Returns whether the last entry's timestamp was behind the commit times.
@@ -143,7 +162,9 @@ public record ClockJumps(List<Jump> jumps) {
                             : intervalsOf(jump, times);
             for (var interval : intervals) {
                 if (interval.from < micros && micros < interval.until) {
-                    return interval;
+                    return interval.until == OPEN && micros < jump.expectedEnd()
+                            ? new Interval(interval.from, jump.expectedEnd())
+                            : interval;
                 }
             }
         }

@@ -102,13 +102,17 @@ public final class History {
         return ClockJumps.read(reader.rows());
     }
 
-    /// Returns the interval around a time in which [#revisionAtTime] cannot be trusted, or null.
+    /// Like [#clockJumps()], with a jump that no entry has recorded yet.
     ///
     /// @param nowMicros the cluster's clock, which may have been set back since the last entry
-    public ClockJumps.@Nullable Interval unreliableAt(long micros, long nowMicros) {
+    public ClockJumps clockJumps(long nowMicros) {
         long last = metadata.position().micros();
-        var jumps = nowMicros < last ? clockJumps().after(last, nowMicros) : clockJumps();
-        return jumps.unreliableAt(micros, new KeptTimes());
+        return nowMicros < last ? clockJumps().after(last, nowMicros) : clockJumps();
+    }
+
+    /// Returns the interval around a time in which [#revisionAtTime] cannot be trusted, or null.
+    public ClockJumps.@Nullable Interval unreliableAt(long micros, long nowMicros) {
+        return clockJumps(nowMicros).unreliableAt(micros, new KeptTimes());
     }
 
     /// The commit times of the revisions from the history floor on.

@@ -66,6 +66,14 @@ class ClockJumpsTest implements ClockJumps.CommitTimes {
     }
 
     @Test
+    void aJumpThatLasts_endsWhereTheClockWillCatchUp_andStillSpoilsLaterTimes() {
+        stamp(100, 7_300, 110, 120);
+        assertThat(at(115)).isEqualTo(between(100, 7_301));
+        assertThat(jumps.jumps().getLast().expectedEnd()).isEqualTo(7_301 * SECOND);
+        assertThat(at(7_400)).isNotNull();
+    }
+
+    @Test
     void ofManyJumps_noneIsForgotten() {
         for (long second = 10; second < 2_000; second += 10) {
             stamp(second, ClockJumps.UNKNOWN, second + 2);

@@ -1,11 +1,8 @@
 package dev.mainstay.server.archive.folder;
 
+import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.support.LsnText;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Matcher;
 
@@ -16,9 +13,6 @@ import java.util.regex.Matcher;
 public record LogPoint(long index, long lsn, long micros) {
     /// Matches [#fileName], with a group for each field.
     static final String PATTERN = "([0-9]{16})-lsn([0-9A-F]{1,15})-at([0-9]{1,18})";
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'").withZone(ZoneOffset.UTC);
 
     public static LogPoint of(Position position) {
         return new LogPoint(position.index(), position.lsn(), position.micros());
@@ -39,7 +33,7 @@ public record LogPoint(long index, long lsn, long micros) {
 
     /// Formats a time as PostgreSQL does in UTC.
     public static String timeText(long micros) {
-        return TIME.format(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+        return ClockJumps.timeText(micros);
     }
 
     @Override

@@ -214,7 +214,7 @@ final class TimeTargetCheck implements ClockJumps.CommitTimes {
                 "%s cannot be resolved: the cluster's clock has jumped, so the commit times %s are not reliable. Name the state with --target-lsn or --target-name%s"
                         .formatted(
                                 plan.target(),
-                                interval.describe(LogPoint::timeText),
+                                interval.describe(),
                                 before == null
                                         ? ""
                                         : "; a state before that is --target-lsn "
