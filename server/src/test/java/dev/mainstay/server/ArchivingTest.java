@@ -277,6 +277,19 @@ class ArchivingTest implements RecoveryProgress {
 
     @Test
     @Tag("long")
+    void aDirectoryWithoutAParent_getsTheLog_butHealthWarnsUntilItIsConfirmed() throws Exception {
+        var node = configure("n0");
+        found("file://" + folder.resolve("bakup/db"), node);
+        await(node, "select status <> 'ok' and detail like '%may be mistyped%' from ha.health");
+        Files.delete(folder.resolve("bakup/mainstay-unconfirmed"));
+        await(node, "select detail not like '%archiv%' from ha.health");
+
+        assertThat(node.warning("alter system set ha.archive = 'file://" + folder + "/a/b'"))
+                .contains("will be created, but its path may be mistyped");
+    }
+
+    @Test
+    @Tag("long")
     void anOlderCopyOfTheArchive_isNotWrittenTo_untilTheOperatorSaysSo() throws Exception {
         var node = configure("n0");
         found(breakableArchive(), node);

@@ -170,13 +170,24 @@ record InProcessNode(Path file, NodeConfig config) {
         return "127.0.0.1:" + config.listen().grpcPort();
     }
 
+    private String jdbcUrl() {
+        return "jdbc:postgresql://127.0.0.1:"
+                + config.listen().sqlPort()
+                + "/postgres?user=postgres&sslmode=disable&options=-c%20ha.route=leader";
+    }
+
+    /// Runs a statement as the superuser, and returns its first warning as text.
+    String warning(String text) throws SQLException {
+        try (var connection = DriverManager.getConnection(jdbcUrl());
+                var statement = connection.createStatement()) {
+            statement.execute(text);
+            return String.valueOf(statement.getWarnings());
+        }
+    }
+
     /// Runs a statement as the superuser, and returns its first value, or "" if it has none.
     String sql(String text) throws SQLException {
-        var url =
-                "jdbc:postgresql://127.0.0.1:"
-                        + config.listen().sqlPort()
-                        + "/postgres?user=postgres&sslmode=disable&options=-c%20ha.route=leader";
-        try (var connection = DriverManager.getConnection(url);
+        try (var connection = DriverManager.getConnection(jdbcUrl());
                 var statement = connection.createStatement()) {
             if (!statement.execute(text)) {
                 return "";

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The SQL side of the archive, on a node that has no archiver.
 class ArchiveSettingsTest {
@@ -39,20 +37,6 @@ class ArchiveSettingsTest {
         assertThat(ask("show archive_mode")).isEqualTo("on");
         ask("alter system set ha.archive = ''");
         assertThat(ask("show archive_mode")).isEqualTo("off");
-    }
-
-    @Test
-    void aMissingDirectory_givesAWarning(@TempDir Path folder) {
-        for (var below : List.of("", "/a", "/a/b")) {
-            ask("alter system set ha.archive = 'file://" + folder + below + "'");
-        }
-        assertThat(client.notices)
-                .containsExactly(
-                        "directory \"" + folder + "/a\" does not exist, and will be created",
-                        "directory \""
-                                + folder
-                                + "/a/b\" does not exist, and archiving fails until it is mounted"
-                                + " or created");
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import dev.mainstay.server.archive.folder.ArchiveFolder;
 import dev.mainstay.server.archive.folder.Lineage;
 import dev.mainstay.server.archive.store.ArchiveFiles;
+import dev.mainstay.server.archive.store.MistypedDirectory;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.error.Interrupts;
@@ -13,6 +14,8 @@ import dev.mainstay.sql.plan.Statistics;
 import dev.mainstay.sql.service.ArchiveService;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +96,15 @@ final class NodeArchiveService implements ArchiveService {
             problems.add("the archive's verification fails: " + unverified);
         }
         return problems;
+    }
+
+    @Override
+    public String checkDirectory(String path) {
+        try {
+            return MistypedDirectory.warning(Path.of(path));
+        } catch (InvalidPathException e) {
+            return "archiving fails: " + e.getMessage();
+        }
     }
 
     @Override

@@ -15,6 +15,10 @@ public interface ArchiveService {
     /// there is no archive.
     List<String> problems();
 
+    /// Returns a warning if this node lacks the directory that `ha.archive` is about to name, and
+    /// otherwise an empty text.
+    String checkDirectory(String path);
+
     /// Reads from the archive what can be restored, newest window first.
     ///
     /// @throws IOException if this node cannot read the archive

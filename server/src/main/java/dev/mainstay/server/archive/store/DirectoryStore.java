@@ -1,7 +1,6 @@
 package dev.mainstay.server.archive.store;
 
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.sql.setting.MistypedDirectory;
 import dev.mainstay.support.BlockOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +23,7 @@ import java.util.TreeMap;
 ///
 /// A directory that is missing may be mistyped or not mounted, and files written in its place would
 /// be lost with this host. So only a file directly in a top folder creates that folder and the
-/// root, and nothing creates the root's parent.
+/// root, and only after [MountTable] and [MistypedDirectory] have judged the path.
 final class DirectoryStore implements ObjectStore {
     /// The folder of unfinished files, within each top folder.
     private static final String UNFINISHED = "tmp";
@@ -42,7 +41,9 @@ final class DirectoryStore implements ObjectStore {
         var top = root.resolve(name.substring(0, name.indexOf('/')));
         if (folder.equals(top) && !Files.isDirectory(top)) {
             MountTable.ofThisHost().requireMounted(root);
-            requireNoTypo();
+            if (!Files.isDirectory(root)) {
+                MistypedDirectory.createIfDoubtful(root);
+            }
             create(root);
             create(top);
         }
@@ -62,18 +63,10 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private void requireNoTypo() throws IOException {
-        var meant = Files.isDirectory(root) ? null : MistypedDirectory.findMeant(root);
-        if (meant != null) {
-            throw new IOException(
-                    "there is no directory %s; did you mean %s? If not, create it"
-                            .formatted(root, meant));
-        }
-    }
-
     @Override
     public String risk(Path data) throws IOException {
-        return MountTable.ofThisHost().risk(root, data);
+        var risk = MountTable.ofThisHost().risk(root, data);
+        return risk.isEmpty() ? MistypedDirectory.risk(root) : risk;
     }
 
     /// Creates a directory if it is missing, but not its parent.

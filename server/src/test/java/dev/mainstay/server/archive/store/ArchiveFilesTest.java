@@ -158,10 +158,7 @@ class ArchiveFilesTest {
     }
 
     @Test
-    void noWrite_createsTheParentOfTheArchive_orATimelineThatHasVanished() throws IOException {
-        var mistyped = ArchiveFiles.open("file://" + folder + "/bakup/db", ArchiveAccess.DEFAULT);
-        assertThatThrownBy(() -> mistyped.write("t/timeline", _ -> {}))
-                .hasMessageStartingWith("there is no directory " + folder + "/bakup:");
+    void noWrite_createsATimelineThatHasVanished() throws IOException {
         assertThatThrownBy(() -> open(null).write("t/log/1", _ -> {}))
                 .hasMessageStartingWith("there is no directory");
 
@@ -208,21 +205,36 @@ class ArchiveFilesTest {
     }
 
     @Test
-    void aDirectory_isNotCreated_oneTypingErrorAwayFromAnEmptyOne() throws IOException {
+    void aDirectory_oneTypingErrorAwayFromAnEmptyOne_isARisk() throws IOException {
         var meant = Files.createDirectory(folder.resolve("backups"));
-        for (var typed : List.of("backup", "bakcups", "Backups", "backupss")) {
-            assertThatThrownBy(() -> begin(typed)).hasMessageContaining("did you mean " + meant);
-            assertThat(folder.resolve(typed)).doesNotExist();
+        for (var typed : List.of("bakcups", "Backups", "backupss", "backup")) {
+            assertThat(MistypedDirectory.warning(folder.resolve(typed))).endsWith("to " + meant);
+            assertThat(begin(typed)).contains("very close to " + meant);
         }
-        begin("another");
-        begin("backups");
-        begin("backups2");
+        assertThat(MistypedDirectory.warning(meant)).isEmpty();
+        assertThat(MistypedDirectory.warning(folder.resolve("another"))).endsWith("be created");
+        for (var sound : List.of("another", "backups", "backups2")) {
+            assertThat(begin(sound)).isEmpty();
+        }
     }
 
-    private void begin(String directory) throws IOException {
+    @Test
+    void aDirectory_withoutAParent_isARisk_untilTheOperatorConfirmsIt() throws IOException {
+        var marker = folder.resolve("bakup/mainstay-unconfirmed");
+        for (var typed : List.of("bakup/a/db", "bakup/other")) {
+            assertThat(begin(typed)).contains("not mounted", "delete " + marker);
+        }
+        Files.delete(marker);
+        assertThat(begin("bakup/a/db")).isEmpty();
+    }
+
+    /// Begins a timeline, and returns the archive's risk.
+    private String begin(String directory) throws IOException {
         try (var files =
                 ArchiveFiles.open("file://" + folder.resolve(directory), ArchiveAccess.DEFAULT)) {
             files.write("t/" + ArchiveFiles.MARKER, _ -> {});
+            assertThat(files.folders()).containsExactly("t");
+            return files.risk(folder);
         }
     }
 

@@ -9,11 +9,9 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ArchiveUrl;
-import dev.mainstay.sql.setting.MistypedDirectory;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.StandbyNames;
-import java.io.File;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -103,29 +101,16 @@ public final class AlterSystem {
 
     /// Warns of an archive's directory that this node lacks, which may be mistyped or not mounted.
     private void warnOfMissingDirectory(VariableSetStmt statement) {
-        if (statement.args().size() != 1
+        var archive = ddl.context.env().engine().cluster().archive();
+        if (archive == null || statement.args().size() != 1
                 || !(statement.args().getFirst() instanceof AConst(var value, _))
                 || !String.valueOf(value.text()).startsWith("file:")) {
             return;
         }
-        var directory = new File(ArchiveUrl.parse(String.valueOf(value.text())).path());
-        if (!directory.isDirectory()) {
-            ddl.warn(
-                    SqlState.WARNING,
-                    "directory \"%s\" does not exist, and %s"
-                            .formatted(directory, fateOf(directory)));
+        var warning = archive.checkDirectory(ArchiveUrl.parse(String.valueOf(value.text())).path());
+        if (!warning.isEmpty()) {
+            ddl.warn(SqlState.WARNING, warning);
         }
-    }
-
-    private static String fateOf(File missing) {
-        var parent = missing.getParentFile();
-        if (parent == null || !parent.isDirectory()) {
-            return "archiving fails until it is mounted or created";
-        }
-        var meant = MistypedDirectory.findMeant(missing.toPath());
-        return meant == null
-                ? "will be created"
-                : "archiving fails until it is created; did you mean \"%s\"?".formatted(meant);
     }
 
     /// Refuses parameters that ALTER SYSTEM cannot set.
