@@ -455,7 +455,7 @@ class SecondSiteTest implements RecoveryProgress {
         Files.write(last, new byte[1]);
         start(c);
         assertThatThrownBy(() -> c.sites("Promote", Map.of()))
-                .hasMessageContainingAll("has not read the archive to its end", "is damaged");
+                .hasMessageContainingAll("may lack commits of the primary", "is damaged");
 
         Files.write(last, whole);
         assertSilentPrimaryIsNoticed(a, c, url, timeline);

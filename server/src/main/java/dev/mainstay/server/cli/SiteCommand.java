@@ -121,7 +121,8 @@ final class SiteCommand {
             Terminal.print(losses(report));
             if (!report.getOrDefault("unread", "").isEmpty()) {
                 Terminal.print(
-                        "The archive was not read to its end: %s.".formatted(report.get("unread")));
+                        "Commits of the primary may be missing: %s."
+                                .formatted(report.get("unread")));
             }
         }
         var status = target.awaitRole("primary");

@@ -155,7 +155,8 @@ public final class ClockComparison implements EntryClock {
                 problems.add(
                         String.format(
                                 Locale.ROOT,
-                                "the clock is %.1f s behind the last commit time: AS OF and restores need an LSN for the commits until %s",
+                                "the clock is %.1f s behind the last commit time: AS OF and"
+                                    + " restores need an LSN for the commits until %s",
                                 ahead / 1e6,
                                 ClockJumps.timeText(jump.expectedEnd())));
             }

@@ -70,7 +70,7 @@ record ArchiveTakeover(SiteNode node, Promotion promotion, Following following, 
     private void requireNone(String unread) throws LogOperationException {
         if (!unread.isEmpty() && !isForced) {
             throw SiteNode.refusal(
-                    "the standby has not read the archive to its end: %s. Nothing was changed. To promote without the rest, add --force"
+                    "the standby may lack commits of the primary: %s. Nothing was changed. To promote without the rest, add --force"
                             .formatted(unread));
         }
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param earlier how far each other timeline was when this one began. A timeline that is further
 ///   now has gone on beside this one, whatever the clocks of the two clusters say
 /// @param fencedLsn the LSN at which the cluster was last fenced; -1 if it never was
-/// @param leftLsn the LSN at which `ha.archive` last ceased to name this archive; -1 if it never did
+/// @param leftLsn the LSN at which `ha.archive` last ceased to name this archive; -1 if it never
+///   did
 /// @param isRecorded whether the timeline has recorded its beginning
 public record TimelineHistory(
         @Nullable Parent parent,

@@ -27,7 +27,8 @@ public final class TimelineTree {
     }
 
     /// Reads only some of an archive's timelines.
-    public static TimelineTree read(ArchiveFiles files, List<ArchiveFolder> folders) throws IOException {
+    public static TimelineTree read(ArchiveFiles files, List<ArchiveFolder> folders)
+            throws IOException {
         var all = new ArrayList<ArchivedTimeline>();
         for (var folder : folders) {
             all.add(ArchivedTimeline.read(folder));

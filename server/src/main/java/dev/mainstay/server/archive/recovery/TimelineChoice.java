@@ -266,6 +266,9 @@ record TimelineChoice(
             }
         }
         return new IOException(
-                text + "\nA running cluster archives its newest commits at: SELECT pg_switch_wal()");
+                text
+                        + "\n"
+                        + "A running cluster archives its newest commits at: SELECT"
+                        + " pg_switch_wal()");
     }
 }

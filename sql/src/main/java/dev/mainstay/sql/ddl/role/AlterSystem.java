@@ -102,7 +102,8 @@ public final class AlterSystem {
     /// Warns of an archive's directory that this node lacks, which may be mistyped or not mounted.
     private void warnOfMissingDirectory(VariableSetStmt statement) {
         var archive = ddl.context.env().engine().cluster().archive();
-        if (archive == null || statement.args().size() != 1
+        if (archive == null
+                || statement.args().size() != 1
                 || !(statement.args().getFirst() instanceof AConst(var value, _))
                 || !String.valueOf(value.text()).startsWith("file:")) {
             return;
