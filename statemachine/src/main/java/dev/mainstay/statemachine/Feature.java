@@ -112,6 +112,9 @@ public enum Feature {
     /// A subscription stores that its tables mirror the publisher's.
     MIRROR_SUBSCRIPTIONS(4, "a subscription with mirror = true"),
 
+    /// A subscription stores the publisher's LSN at which its worker stops.
+    SUBSCRIPTION_LIMITS(4, "a subscription with upto_lsn"),
+
     /// The setting `ha.archive_verify_interval`.
     ARCHIVE_VERIFICATION(4, "ha.archive_verify_interval"),
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -122,7 +123,9 @@ class MoveInTest {
         var probe = new Probe();
         var prober = Thread.ofPlatform().start(probe);
         try {
-            System.out.println(move.succeeds("--cut-over"));
+            var output = move.succeeds("--cut-over");
+            System.out.println(output);
+            assertThat(output).contains("Comparing the tables").doesNotContain("tables again");
             int before = probe.acknowledged.size();
             Await.until("writes on the target", PATIENCE, () -> probe.acknowledged.size() > before);
         } finally {
@@ -354,15 +357,62 @@ class MoveInTest {
     }
 
     @Test
-    void aRowThatDiffers_failsTheMove_byItsTablesName() throws Exception {
+    void tablesThatDiffer_stopTheCutOver_beforeItDisturbsTheSource() throws Exception {
         var move =
-                new Move("differs", "CREATE TABLE a AS SELECT '' AS v; CREATE TABLE b AS TABLE a");
+                new Move(
+                        "stale",
+                        """
+                        CREATE FUNCTION f(int) RETURNS int IMMUTABLE RETURN $1;
+                        CREATE TABLE computed (k int PRIMARY KEY, g int GENERATED ALWAYS AS (f(k)) STORED);
+                        INSERT INTO computed VALUES (1); CREATE TABLE keyless AS SELECT 1 AS n;
+                        CREATE OR REPLACE FUNCTION f(int) RETURNS int IMMUTABLE RETURN -$1;
+                        CREATE TABLE same (n int)
+                        """);
         move.succeeds();
-        move.onTarget("BEGIN READ WRITE; UPDATE b SET v = NULL; COMMIT");
+        move.onSource("SET track_counts = off; UPDATE keyless SET n = 2");
 
-        assertThat(move.fails("--cut-over"))
+        try (var writer = move.connectToSource("")) {
+            query(writer, "BEGIN; INSERT INTO same VALUES (1)");
+            assertThat(move.fails("--cut-over"))
+                    .contains("public.computed: is DIFFERENT", "public.keyless: is DIFFERENT")
+                    .doesNotContain("public.same", "Stopping the writes");
+            query(writer, "COMMIT");
+        }
+        move.awaitOnTarget("SELECT count(*) = 1 FROM same");
+
+        move.onSource("UPDATE computed SET k = k; TRUNCATE keyless");
+        // A command that is killed while it takes the snapshots leaves the subscription so.
+        move.onTarget(
+                "BEGIN READ WRITE; ALTER SUBSCRIPTION mainstay_move_in SET (upto_lsn = '0/1');"
+                        + " COMMIT");
+        assertThat(move.succeeds("--cut-over")).contains("All checksums agree");
+    }
+
+    @Test
+    void whileTheTablesAreCompared_aTruncateIsNoDifference_andALateDifferenceFailsTheMove()
+            throws Exception {
+        var move =
+                new Move(
+                        "differs",
+                        """
+                        CREATE TABLE a AS SELECT '' AS v; CREATE TABLE b AS TABLE a;
+                        CREATE TABLE c AS TABLE a
+                        """);
+        move.succeeds();
+
+        var cutOver = new FutureTask<>(() -> move.fails("--cut-over"));
+        try (var holder = connect(nodes(), "differs", "&options=-c+ha.route=leader")) {
+            query(holder, "BEGIN READ WRITE; LOCK b; UPDATE b SET v = NULL");
+            Thread.startVirtualThread(cutOver);
+            move.awaitOnTarget("SELECT true FROM pg_locks WHERE NOT granted");
+            move.onSource("SET lock_timeout = '30s'; TRUNCATE a, c; INSERT INTO c VALUES ('new')");
+            move.awaitOnTarget("SELECT v = 'new' FROM c");
+            query(holder, "COMMIT");
+        }
+
+        assertThat(cutOver.get())
                 .contains(
-                        "public.a: 1 rows, equal", "public.b: DIFFERENT", "ALLOW_CONNECTIONS true");
+                        "public.c: 1 rows, equal", "public.b: DIFFERENT", "ALLOW_CONNECTIONS true");
         move.openSourceToRead();
         assertThat(move.onSource(LEFT_ON_SOURCE)).isEmpty();
     }
@@ -547,12 +597,16 @@ class MoveInTest {
     }
 
     private static void awaitOnServer(String condition) {
+        await(postgres.port(0), "postgres", condition);
+    }
+
+    private static void await(int port, String database, String condition) {
         Await.until(
                 condition,
                 Duration.ofMinutes(3),
                 () -> {
                     try {
-                        return query(postgres.port(0), "postgres", condition).contains("t");
+                        return query(port, database, condition).contains("t");
                     } catch (SQLException e) {
                         throw new IllegalStateException(e);
                     }
@@ -583,6 +637,10 @@ class MoveInTest {
 
         List<String> onTarget(String sql) throws SQLException {
             return query(cluster.sqlPort(0), database, sql);
+        }
+
+        void awaitOnTarget(String condition) {
+            await(cluster.sqlPort(0), database, condition);
         }
 
         Connection connectToSource(String options) throws SQLException {

@@ -142,6 +142,26 @@ class SubscriptionTest {
         return target.value(query);
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"streaming = false", "streaming"})
+    void uptoLsn_stopsBetweenTwoTransactions_andLosesNone(String options) {
+        onBoth("create table t (k int primary key)");
+        subscribe(options);
+        var alter = "alter subscription " + name;
+        target.run(alter + " disable");
+        source.run("insert into t values (0)");
+        var lsn = source.value("select pg_current_wal_lsn()");
+        source.run("insert into t select generate_series(1, 2000)");
+
+        target.run(alter + " set (upto_lsn = '" + lsn + "'); " + alter + " enable");
+
+        target.await("select state from ha.subscriptions where name = '" + name + "'", "disabled");
+        assertThat(target.run("table t")).containsExactly("0");
+        target.run(alter + " set (upto_lsn = none); " + alter + " enable");
+        assertSame("select count(*) from t");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"binary = false", "binary, streaming"})
     void tablesAreCopied_andThenFollowEveryKindOfChange(String options) {

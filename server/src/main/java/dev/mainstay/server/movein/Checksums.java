@@ -1,39 +1,33 @@
 package dev.mainstay.server.movein;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 
-/// Compares the tables of both sides. A table's checksum is the sum of its rows' hashes, so it does
-/// not depend on their order or on a collation. A row is hashed as UTF-8 text, whose form
-/// [SqlConnection] fixes.
-final class Checksums {
-    private Checksums() {}
+/// One table's number of rows and checksum, on both sides. A checksum is the sum of the rows'
+/// hashes, so it does not depend on their order or on a collation. A row is hashed as UTF-8 text,
+/// whose form [SqlConnection] fixes.
+record Checksums(List<String> expected, List<String> found) {
 
-    /// Prints a line for each table, and returns the names of those that differ.
-    static List<String> compare(
-            List<SourceTable> tables,
-            SqlConnection source,
-            SqlConnection target,
-            Consumer<String> out) {
-        var differing = new ArrayList<String>();
-        for (var table : tables) {
-            var query = query(table);
-            var ofSource = CompletableFuture.supplyAsync(() -> source.rows(query).getFirst());
-            var found = target.rows(query).getFirst();
-            var expected = join(ofSource);
-            if (found.equals(expected)) {
-                out.accept("%s: %s rows, equal".formatted(table.name(), found.getFirst()));
-            } else {
-                differing.add(table.name());
-                out.accept(
-                        "%s: DIFFERENT, with %s rows on the source and %s on the target"
-                                .formatted(table.name(), expected.getFirst(), found.getFirst()));
-            }
-        }
-        return differing;
+    /// Reads the table on both sides at once.
+    static Checksums of(SourceTable table, SqlConnection source, SqlConnection target) {
+        var query = query(table);
+        var ofSource = CompletableFuture.supplyAsync(() -> source.rows(query).getFirst());
+        var found = target.rows(query).getFirst();
+        return new Checksums(join(ofSource), found);
+    }
+
+    boolean agree() {
+        return expected.equals(found);
+    }
+
+    /// Describes the result for the operator.
+    @Override
+    public String toString() {
+        return agree()
+                ? found.getFirst() + " rows, equal"
+                : "DIFFERENT, with %s rows on the source and %s on the target"
+                        .formatted(expected.getFirst(), found.getFirst());
     }
 
     private static String query(SourceTable table) {

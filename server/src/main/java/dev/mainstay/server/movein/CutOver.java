@@ -5,12 +5,14 @@ import static dev.mainstay.server.movein.SqlConnection.literal;
 
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// Moves the writes from the source to the target. Nothing whose time grows with the data runs
-/// while the writes pause: the tables are compared afterwards, between the closed source and a
-/// snapshot of the target from the pause.
+/// while the writes pause: the tables are compared before, when a difference can still stop the
+/// move. For what was written since, they are compared again afterwards, between the closed source
+/// and a snapshot of the target from the pause.
 final class CutOver {
     /// The pause begins only when the target catches up this quickly.
     private static final Duration LAG_MAX = Duration.ofSeconds(2);
@@ -47,6 +49,7 @@ final class CutOver {
             throw schemaChanged();
         }
         checkRows(tables);
+        compareBeforePause(tables);
         refreshViews(schema);
         var sequences = new SequenceCopy(source, target);
         sequences.run();
@@ -54,6 +57,7 @@ final class CutOver {
             out.accept("The cut-over waits for a lag of less than " + seconds(LAG_MAX) + ".");
         }
         WritePause.awaitObstacles(source, options.pauseMax());
+        checkUnchanged(tables, version);
         MoveLock.take(target);
         try (var pause = new WritePause(source, out);
                 var snapshot = new SqlConnection(target.address())) {
@@ -90,6 +94,10 @@ final class CutOver {
                     "the target has not caught up within %s: run the command again"
                             .formatted(seconds(options.pauseMax())));
         }
+        checkUnchanged(tables, version);
+    }
+
+    private void checkUnchanged(List<SourceTable> tables, String version) {
         if (!SchemaVersion.of(source).equals(version)) {
             throw new MoveInFailure(
                     "the source's schema has changed during the cut-over, which was not made: run"
@@ -113,6 +121,13 @@ final class CutOver {
     private void checkRows(List<SourceTable> tables) {
         var findings = new Findings();
         new SourceChecks(source, findings).checkRows(tables);
+        findings.requireNoErrors(NOT_BEGUN);
+    }
+
+    private void compareBeforePause(List<SourceTable> tables) {
+        var findings = new Findings();
+        new LiveComparison(source.address(), target.address(), replication, out)
+                .run(tables, findings);
         findings.requireNoErrors(NOT_BEGUN);
     }
 
@@ -148,7 +163,15 @@ final class CutOver {
 
     private List<String> compare(List<SourceTable> tables, SqlConnection snapshot) {
         try {
-            return Checksums.compare(tables, source, snapshot, out);
+            var differing = new ArrayList<String>();
+            for (var table : tables) {
+                var sums = Checksums.of(table, source, snapshot);
+                out.accept(table.name() + ": " + sums);
+                if (!sums.agree()) {
+                    differing.add(table.name());
+                }
+            }
+            return differing;
         } catch (MoveInFailure e) {
             throw new MoveInFailure(
                     e.getMessage()

@@ -9,11 +9,17 @@ import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The slot and the subscription of a move, and the waiting for them.
 final class Replication {
     private static final String NAME = "mainstay_move_in";
+    private static final String ALTER = "ALTER SUBSCRIPTION " + NAME;
+    private static final String OUR_SUBSCRIPTION =
+            " FROM ha.subscriptions WHERE database = current_database() AND name = "
+                    + literal(NAME);
     private static final String OUR_SLOT = " FROM pg_replication_slots WHERE slot_name = ";
+    private static final String SLOT_IN_USE = "55006";
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration FAST_POLL = Duration.ofMillis(5);
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(2);
@@ -54,10 +60,14 @@ final class Replication {
                         + literal(NAME));
     }
 
-    /// Creates whatever an earlier run has not created.
+    /// Creates whatever an earlier run has not created, and ends its [SubscriptionPause].
     void start(List<SourceTable> tables) {
         publications.checkIdentities();
         if (isSubscribed()) {
+            // A pause comes only after the copy, which a restart of the worker would set back.
+            if (target.isTrue("SELECT tables_to_copy = 0" + OUR_SUBSCRIPTION)) {
+                resume(target);
+            }
             return;
         }
         out.accept("Subscribing. This waits for the transactions that are open on the source.");
@@ -106,7 +116,7 @@ final class Replication {
     Duration catchUp() {
         long start = System.nanoTime();
         var lsn = mark();
-        await(() -> hasApplied(lsn), () -> out.accept("Lag: " + lag() + " of the source's WAL."));
+        await(() -> hasApplied(lsn), this::showLag);
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
@@ -128,11 +138,13 @@ final class Replication {
                 "SELECT confirmed_flush_lsn >= " + literal(lsn) + OUR_SLOT + literal(slot));
     }
 
-    private String lag() {
-        return source.value(
-                "SELECT pg_size_pretty(pg_current_wal_lsn() - confirmed_flush_lsn)"
-                        + OUR_SLOT
-                        + literal(slot));
+    private void showLag() {
+        var lag =
+                source.value(
+                        "SELECT pg_size_pretty(pg_current_wal_lsn() - confirmed_flush_lsn)"
+                                + OUR_SLOT
+                                + literal(slot));
+        out.accept("Lag: " + lag + " of the source's WAL.");
     }
 
     /// Waits through restarts and failovers of both sides.
@@ -143,10 +155,10 @@ final class Replication {
         while (true) {
             var error = "";
             try {
+                error = subscriptionError();
                 if (isDone.getAsBoolean()) {
                     return;
                 }
-                error = subscriptionError();
                 if (nextProgress.hasPassed()) {
                     nextProgress = Deadline.in(PROGRESS_EVERY);
                     publications.checkIdentities();
@@ -181,16 +193,67 @@ final class Replication {
         }
         return target.value(
                 "SELECT coalesce(error, CASE state WHEN 'disabled' THEN 'the subscription is"
-                    + " disabled' END) FROM ha.subscriptions WHERE database = current_database()"
-                    + " AND name = "
-                        + literal(NAME));
+                    + " disabled' END)" + OUR_SUBSCRIPTION);
+    }
+
+    void disable() {
+        target.execute(ALTER + " DISABLE");
+    }
+
+    /// Lets the target apply the commits before an LSN, after which it disables the subscription.
+    void enableUpTo(String lsn) {
+        target.execute(enabling(literal(lsn)));
+    }
+
+    static void resume(SqlConnection target) {
+        target.execute(enabling("NONE"));
+    }
+
+    private static String enabling(String limit) {
+        return ALTER + " SET (upto_lsn = " + limit + "); " + ALTER + " ENABLE";
+    }
+
+    boolean hasStoppedAt(String lsn) {
+        return target.isTrue(
+                "SELECT state = 'disabled' AND remote_lsn >= " + literal(lsn) + OUR_SUBSCRIPTION);
+    }
+
+    void awaitStopAt(String lsn) {
+        await(() -> hasStoppedAt(lsn), this::showLag);
+    }
+
+    /// Returns all commits so far that the target has not confirmed, in their order, and leaves
+    /// them in the slot. Returns null while the subscription's worker still uses the slot.
+    @Nullable List<SourceSnapshot.Commit> waitingCommits() {
+        if (source.isTrue("SELECT active" + OUR_SLOT + literal(slot))) {
+            return null;
+        }
+        var _ = mark();
+        var query =
+                """
+                SELECT xid, lsn FROM pg_logical_slot_peek_binary_changes(%s, NULL, NULL,
+                    'proto_version', '1', 'publication_names', %s)
+                WHERE get_byte(data, 0) = ascii('C') ORDER BY lsn
+                """
+                        .formatted(literal(slot), literal(Publications.NAMES));
+        // The plugin's caches would outlast the call, in a session that the move keeps.
+        try (var session = new SqlConnection(source.address())) {
+            return session.rows(query).stream()
+                    .map(row -> new SourceSnapshot.Commit(Long.parseLong(row.get(0)), row.get(1)))
+                    .toList();
+        } catch (MoveInFailure e) {
+            if (!e.sqlState().equals(SLOT_IN_USE)) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     /// Drops the subscription, without a connection from the target to the source.
     void stopTarget() {
         if (isSubscribed()) {
-            target.execute("ALTER SUBSCRIPTION " + NAME + " DISABLE");
-            target.execute("ALTER SUBSCRIPTION " + NAME + " SET (slot_name = NONE)");
+            disable();
+            target.execute(ALTER + " SET (slot_name = NONE)");
             target.execute("DROP SUBSCRIPTION " + NAME);
         }
     }
@@ -205,7 +268,7 @@ final class Replication {
                 return;
             } catch (MoveInFailure e) {
                 // A subscriber that still runs may have taken the slot again.
-                if (!e.sqlState().equals("55006") || attempt == 10) {
+                if (!e.sqlState().equals(SLOT_IN_USE) || attempt == 10) {
                     throw e;
                 }
             }

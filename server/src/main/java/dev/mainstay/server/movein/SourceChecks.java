@@ -263,7 +263,7 @@ final class SourceChecks {
             findings.warning(
                     "column " + name,
                     "is computed anew. If its function has changed since a row was written, update"
-                            + " that row first, or the table's checksum will differ");
+                            + " that row first, or the cut-over will refuse the table");
         }
     }
 

@@ -5,8 +5,8 @@
 /// - What is moved: [SourceTable], [SourceLocale], [SchemaStep], [SchemaDump], [RoleSteps].
 /// - What cannot be moved: [Findings], [SourceChecks], [ValueChecks], [SchemaLoad].
 /// - Rows: [Publications], [Replication], [MoveState], [MoveLock].
-/// - The cut-over: [CutOver], [WritePause], [SourceAccess], [SchemaVersion], [SequenceCopy],
-///   [Checksums].
+/// - The cut-over: [CutOver], [WritePause], [SourceAccess], [SchemaVersion], [SequenceCopy].
+/// - Comparing the tables: [Checksums], [LiveComparison], [SourceSnapshot], [SubscriptionPause].
 ///
 /// At most one side takes writes: the target is read-only until the cut-over, and the source is
 /// closed from then on. The command keeps no file, so it can be interrupted anywhere and run again.

@@ -77,7 +77,8 @@ final class ApplyLoop {
         appliedLsn = session.position();
     }
 
-    /// Applies changes until an error is thrown, or until `goesOn` is false between two commits.
+    /// Applies changes until an error is thrown, until `goesOn` is false between two commits, or
+    /// until the position has reached the subscription's `upto_lsn`.
     ///
     /// @param onWorking runs once, as soon as it is clear that no error is in the way
     void run(BooleanSupplier goesOn, Runnable onWorking) throws InterruptedException {
@@ -90,6 +91,10 @@ final class ApplyLoop {
                 }
                 if (finalLsn != 0) {
                     continue;
+                }
+                if (subscription.options().stopsAt(appliedLsn)) {
+                    commit();
+                    return;
                 }
                 boolean hasApplied = commitIfDue(message == null);
                 boolean isIdle = message == null && System.nanoTime() - begun > IDLE_NANOS;
@@ -173,9 +178,14 @@ final class ApplyLoop {
         }
     }
 
+    /// Begins one of the publisher's transactions, unless it lies beyond `upto_lsn`.
     private void begin(long lsn, int id) {
         if (finalLsn != 0 || lsn == 0) {
             throw PgOutputReader.violation("BEGIN out of order");
+        }
+        if (subscription.options().stopsAt(lsn)) {
+            appliedLsn = Math.max(appliedLsn, subscription.options().uptoLsn());
+            return;
         }
         if (hasBatch && lsn == barrierLsn) {
             commit();
@@ -213,6 +223,9 @@ final class ApplyLoop {
         int id = fields.int32();
         fields.letter();
         begin(fields.int64(), id);
+        if (finalLsn == 0) {
+            return;
+        }
         streamed.replay(
                 id,
                 message -> {

@@ -144,6 +144,13 @@ final class SubscriptionWorker {
     private long attempt(SubscriptionSession local) throws InterruptedException {
         try {
             local.start();
+            if (subscription.options().stopsAt(local.position())) {
+                clearError(local);
+                local.disable();
+                LOG.info("{} has reached its upto_lsn, and has been disabled", subscription);
+                disconnectForGood();
+                return 0;
+            }
             long position = connect(local).checkSlot(local.position());
             if (position != local.position()) {
                 local.commit(position);

@@ -34,13 +34,22 @@ public record Subscription(
     ///
     /// @param isMirror whether the local tables have the publisher's definitions, so that the
     ///   worker must accept whatever the publisher holds
+    /// @param uptoLsn the worker applies the transactions that the publisher has committed before
+    ///   this LSN, and then disables the subscription; 0 for no limit
     public record Options(
             boolean isEnabled,
             boolean isBinary,
             boolean isStreaming,
             boolean disablesOnError,
             String synchronousCommit,
-            boolean isMirror) {}
+            boolean isMirror,
+            long uptoLsn) {
+
+        /// Returns whether the worker must not apply a commit that begins at an LSN.
+        public boolean stopsAt(long lsn) {
+            return uptoLsn != 0 && Long.compareUnsigned(lsn, uptoLsn) >= 0;
+        }
+    }
 
     public Subscription {
         publications = List.copyOf(publications);

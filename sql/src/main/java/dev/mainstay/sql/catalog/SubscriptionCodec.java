@@ -24,7 +24,9 @@ final class SubscriptionCodec {
                 .number(subscription.cluster())
                 .number(subscription.version())
                 .since(Feature.MIRROR_SUBSCRIPTIONS)
-                .flag(options.isMirror());
+                .flag(options.isMirror())
+.since(Feature.SUBSCRIPTION_LIMITS)
+.number(options.uptoLsn());
     }
 
     static Subscription read(CatalogFieldReader from) {
@@ -49,7 +51,7 @@ final class SubscriptionCodec {
                         isStreaming,
                         disablesOnError,
                         synchronousCommit,
-                        from.flag());
+                        from.flag(), from.int64());
         return new Subscription(
                 oid,
                 database,

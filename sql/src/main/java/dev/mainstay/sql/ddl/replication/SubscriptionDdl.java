@@ -97,7 +97,7 @@ public final class SubscriptionDdl {
         checkDistinct(statement.publications());
         var defaults =
                 new Subscription.Options(
-                        options.isOn("enabled", connects), false, false, false, "off", false);
+                        options.isOn("enabled", connects), false, false, false, "off", false, 0);
         var draft =
                 new SubscriptionDraft(
                         new Subscription(
@@ -215,7 +215,7 @@ public final class SubscriptionDdl {
             }
             case ENABLE -> enable(draft);
             case DISABLE -> draft.isEnabled = false;
-            case SKIP -> skip(before, options.lsn());
+            case SKIP -> skip(before, options.lsn("lsn"));
             case REFRESH -> refreshes = true;
             case SET, ADD, DROP -> {
                 draft.publications = publications(before, statement);

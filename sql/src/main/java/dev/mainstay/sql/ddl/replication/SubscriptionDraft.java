@@ -18,6 +18,7 @@ final class SubscriptionDraft {
     boolean disablesOnError;
     String synchronousCommit;
     boolean isMirror;
+    long uptoLsn;
     long cluster;
 
     SubscriptionDraft(Subscription before) {
@@ -33,6 +34,7 @@ final class SubscriptionDraft {
         disablesOnError = before.options().disablesOnError();
         synchronousCommit = before.options().synchronousCommit();
         isMirror = before.options().isMirror();
+        uptoLsn = before.options().uptoLsn();
         cluster = before.cluster();
     }
 
@@ -51,7 +53,7 @@ final class SubscriptionDraft {
                         isStreaming,
                         disablesOnError,
                         synchronousCommit,
-                        isMirror),
+                        isMirror, uptoLsn),
                 cluster,
                 before.version() + 1);
     }

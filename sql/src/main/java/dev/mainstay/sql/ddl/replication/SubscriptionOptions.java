@@ -26,7 +26,7 @@ final class SubscriptionOptions {
                     "binary",
                     "streaming",
                     "disable_on_error",
-                    "mirror");
+                    "mirror", "upto_lsn");
     static final Set<String> OF_CREATE =
             Set.of(
                     "connect",
@@ -41,7 +41,7 @@ final class SubscriptionOptions {
                     "disable_on_error",
                     "mirror");
 
-    private static final Set<String> TEXTS = Set.of("slot_name", "synchronous_commit", "lsn");
+    private static final Set<String> TEXTS = Set.of("slot_name", "synchronous_commit", "lsn", "upto_lsn");
     private static final String NONE = "none";
 
     private final Map<String, String> texts = new HashMap<>();
@@ -156,11 +156,12 @@ final class SubscriptionOptions {
         draft.disablesOnError = isOn("disable_on_error", draft.disablesOnError);
         draft.isMirror = isOn("mirror", draft.isMirror);
         draft.synchronousCommit = texts.getOrDefault("synchronous_commit", draft.synchronousCommit);
+        draft.uptoLsn = texts.containsKey("upto_lsn") ? lsn("upto_lsn") : draft.uptoLsn;
     }
 
-    /// Returns the LSN of SKIP; 0 for NONE.
-    long lsn() {
-        var text = texts.getOrDefault("lsn", NONE);
+    /// Returns the LSN that an option names; 0 for NONE.
+    long lsn(String name) {
+        var text = texts.getOrDefault(name, NONE);
         if (text.equals(NONE)) {
             return 0;
         }
