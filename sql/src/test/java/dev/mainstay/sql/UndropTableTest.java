@@ -373,6 +373,75 @@ class UndropTableTest {
     }
 
     @Test
+    void aChange_thatWasMadeUnderAFormerName_andCommitsAfterTheDrop_failsTheCall() {
+        db.run(
+                """
+                create publication everything for all tables; create schema s; create schema x;
+                create table s.t (k int); create table x.t (k int)\
+                """);
+        db.createSlot();
+        try (var writer = db.server.connect()) {
+            writer.ask("begin; insert into s.t values (1)");
+            db.run("alter schema s rename to y; alter schema x rename to s");
+            db.run("drop table s.t");
+            writer.ask("commit");
+        }
+        assertThat(db.decode()).isEqualTo("table s.t: INSERT: k[integer]:1");
+        assertThat(undrop("'s.t'")).startsWith("! 55000 subscribers");
+    }
+
+    @Test
+    void aChange_underAFormerName_failsTheCall_alsoInTheCallersTransaction() {
+        db.run(
+                """
+                create publication everything for all tables; create schema s; create schema x;
+                create table s.t (k int); create table x.t (k int)\
+                """);
+        db.createSlot();
+        db.run("begin; insert into s.t values (1)");
+        try (var other = db.server.connect()) {
+            other.ask("alter schema s rename to y; alter schema x rename to s");
+            other.ask("drop table s.t");
+        }
+        assertThat(undrop("'s.t'")).startsWith("! 55000 subscribers");
+    }
+
+    @Test
+    void aFormerName_underWhichNothingCommitsAfterTheDrop_isNoObstacle() {
+        db.run(
+                """
+                create publication everything for all tables; create schema s; create schema x;
+                create table s.t (k int); create table x.t (k int)\
+                """);
+        db.createSlot();
+        db.run("alter schema s rename to y; alter schema x rename to s");
+        db.run("drop table s.t");
+        db.run("insert into y.t values (1)");
+        assertThat(undrop("'s.t'")).isEqualTo("CALL");
+    }
+
+    @Test
+    void aNameInUse_isReportedWithoutAnInternalStatement() {
+        db.run("create table t (k int primary key)");
+        var call = "'t', " + db.now();
+        db.run("drop table t; create table t (k int primary key)");
+        var refusal = "! 42P07 cannot bring back table \"t\", because relation ";
+
+        assertThat(undrop(call)).isEqualTo(refusal + "\"t\" already exists");
+        db.run("alter table t rename to newer");
+        assertThat(undrop(call)).isEqualTo(refusal + "\"t_pkey\" already exists");
+        db.run(
+                """
+                do $$ declare context text; begin call ha.undrop_table(%s);
+                exception when duplicate_table then get stacked diagnostics context = pg_exception_context;
+                  assert context !~ 'ALTER TABLE', context; end $$\
+                """
+                        .formatted(call));
+        db.run("alter index t_pkey rename to newer_pkey");
+        assertThat(undrop(call)).isEqualTo("CALL");
+    }
+
+    @Test
     void aPartition_comesBackBesideNewOnes_unlessOneHadItsKeysForAWhile() {
         db.run(
                 """
@@ -462,6 +531,7 @@ class UndropTableTest {
 
         db.run("drop table t");
         db.run("select ha.erase_history()");
-        assertThat(undrop("'t'")).startsWith("! 72000");
+        assertThat(undrop("'t'"))
+                .startsWith("! 72000 cannot bring back table \"t\", because the history begins at");
     }
 }

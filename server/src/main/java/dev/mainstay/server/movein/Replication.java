@@ -193,7 +193,8 @@ final class Replication {
         }
         return target.value(
                 "SELECT coalesce(error, CASE state WHEN 'disabled' THEN 'the subscription is"
-                    + " disabled' END)" + OUR_SUBSCRIPTION);
+                        + " disabled' END)"
+                        + OUR_SUBSCRIPTION);
     }
 
     void disable() {

@@ -18,8 +18,7 @@ record SourceSnapshot(int xmax, Set<Integer> running) {
 
     /// Parses the result of `pg_current_snapshot()`.
     static SourceSnapshot parse(String text) {
-        var ids =
-                Arrays.stream(text.split("[:,]")).map(id -> (int) Long.parseLong(id)).toList();
+        var ids = Arrays.stream(text.split("[:,]")).map(id -> (int) Long.parseLong(id)).toList();
         return new SourceSnapshot(ids.get(1), ids.stream().skip(2).collect(Collectors.toSet()));
     }
 

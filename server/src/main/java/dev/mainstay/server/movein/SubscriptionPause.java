@@ -47,7 +47,9 @@ final class SubscriptionPause implements AutoCloseable {
             } catch (MoveInFailure e) {
                 throw new MoveInFailure(
                         e.getMessage()
-                                + "\nThe target may have stopped following: run the command again.");
+                                + "\n"
+                                + "The target may have stopped following: run the command"
+                                + " again.");
             }
         }
     }

@@ -25,8 +25,8 @@ final class SubscriptionCodec {
                 .number(subscription.version())
                 .since(Feature.MIRROR_SUBSCRIPTIONS)
                 .flag(options.isMirror())
-.since(Feature.SUBSCRIPTION_LIMITS)
-.number(options.uptoLsn());
+                .since(Feature.SUBSCRIPTION_LIMITS)
+                .number(options.uptoLsn());
     }
 
     static Subscription read(CatalogFieldReader from) {
@@ -51,7 +51,8 @@ final class SubscriptionCodec {
                         isStreaming,
                         disablesOnError,
                         synchronousCommit,
-                        from.flag(), from.int64());
+                        from.flag(),
+                        from.int64());
         return new Subscription(
                 oid,
                 database,

@@ -84,6 +84,11 @@ public record PointInTime(boolean isLsn, long value, String text) {
     }
 
     static SqlException tooOld(String point, ReadView view, int database) {
+        return beforeHistory("read as of " + point, view, database);
+    }
+
+    /// Returns error 72000 for an action that needs a state from before the history begins.
+    public static SqlException beforeHistory(String action, ReadView view, int database) {
         long horizon = Math.max(1, HistoryHorizon.of(view, database));
 
         var cause =
@@ -92,8 +97,8 @@ public record PointInTime(boolean isLsn, long value, String text) {
                         : "History is kept for ha.history_retention.";
         return new SqlException(
                         SqlState.SNAPSHOT_TOO_OLD,
-                        "cannot read as of %s, because the history begins at %s"
-                                .formatted(point, timeText(view.history().microsOf(horizon))))
+                        "cannot %s, because the history begins at %s"
+                                .formatted(action, timeText(view.history().microsOf(horizon))))
                 .withHint(cause + " An older state needs a restore.");
     }
 }

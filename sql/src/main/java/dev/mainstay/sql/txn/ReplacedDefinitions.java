@@ -8,9 +8,12 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReplacedDefinitions {
     private static final byte[] ALL = {Keyspace.CATALOG, CatalogPrefix.REPLACED_DEFINITION};
     private static final int PREFIX_BYTES = ALL.length + Integer.BYTES + Long.BYTES;
+
+    /// @param replacedAt the revision of the DDL
+    public record Copy(ChangeRecord.Definition old, long replacedAt) {}
 
     private ReplacedDefinitions() {}
 
@@ -53,7 +59,18 @@ public final class ReplacedDefinitions {
     public static Map<Key, byte @Nullable []> undo(
             ReadView view, int database, long revision, long epoch) {
         var writes = new HashMap<Key, byte @Nullable []>();
-        var replacedAt = new HashMap<Key, Long>();
+        for (var copy : at(view, database, revision)) {
+            if (copy.replacedAt > epoch && !writes.containsKey(copy.old.key())) {
+                writes.put(copy.old.key(), copy.old.value());
+            }
+        }
+        return writes;
+    }
+
+    /// Returns the copies that existed at a revision, the oldest first. They have each earlier
+    /// definition under which a writer that was open at that revision has made a change.
+    public static List<Copy> at(ReadView view, int database, long revision) {
+        var copies = new ArrayList<Copy>();
         var range =
                 KeyRange.copyOf(prefix(database).toByteArray(), prefix(database + 1).toByteArray());
         view.scan(
@@ -63,17 +80,16 @@ public final class ReplacedDefinitions {
                 (copy, version) -> {
                     var key =
                             Key.wrap(Arrays.copyOfRange(copy.bytes(), PREFIX_BYTES, copy.length()));
-                    long at = version.modRevision();
-                    if (at > epoch && at < replacedAt.getOrDefault(key, Long.MAX_VALUE)) {
-                        var old = version.value();
-                        replacedAt.put(key, at);
-                        writes.put(
-                                key,
-                                old.length == 0 ? null : Arrays.copyOfRange(old, 1, old.length));
-                    }
+                    var old = version.value();
+                    var value = old.length == 0 ? null : Arrays.copyOfRange(old, 1, old.length);
+                    copies.add(
+                            new Copy(
+                                    new ChangeRecord.Definition(key, value),
+                                    version.modRevision()));
                     return true;
                 });
-        return writes;
+        copies.sort(Comparator.comparingLong(Copy::replacedAt));
+        return copies;
     }
 
     /// Waits for the open writers of each database that has copies, and deletes those copies.

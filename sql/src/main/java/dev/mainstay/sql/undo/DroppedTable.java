@@ -13,6 +13,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.txn.PointInTime;
 import dev.mainstay.sql.undo.UndoContext.Past;
+import dev.mainstay.statemachine.mvcc.HistoryHorizon;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
@@ -78,7 +79,15 @@ record DroppedTable(Relation table, Past past) {
                                 schema -> lastRevisionWith(context, view, schema, name.relname()))
                         .max()
                         .orElse(0);
-        return revision == 0 ? null : context.at(revision);
+        if (revision == 0) {
+            return null;
+        }
+        int database = context.transaction().databaseOid();
+        if (revision < HistoryHorizon.of(view, database)) {
+            throw PointInTime.beforeHistory(
+                    "bring back table \"" + name.text() + "\"", view, database);
+        }
+        return context.at(revision);
     }
 
     private static long lastRevisionWith(

@@ -14,6 +14,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.ChangeLogKeys;
 import dev.mainstay.sql.txn.ChangeLogReader;
 import dev.mainstay.sql.txn.ChangeRecord;
+import dev.mainstay.sql.txn.ReplacedDefinitions;
 import dev.mainstay.statemachine.mvcc.ChangeRows.ChangeSet;
 import dev.mainstay.statemachine.mvcc.ChangeRows.KeyChange;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// What DDL and TRUNCATE have done from the DROP of a table on, also in the running transaction.
 ///
 /// A change is sent under definitions that were committed, or that its own log has. So the names
-/// and bounds here are all those under which subscribers can have got a change since.
+/// and bounds here are all those under which subscribers can have got a change since. That includes
+/// those from before the DROP under which a transaction wrote that committed after it.
 final class LaterChanges {
     /// The tables that the dropping transaction has written to or truncated.
     final Set<Integer> changedByDrop = new HashSet<>();
@@ -53,6 +55,9 @@ final class LaterChanges {
 
     /// The last TRUNCATE of each table.
     private final Map<Integer, Moment> truncated = new HashMap<>();
+
+    /// The epoch of the earliest change that was not committed before the DROP, as far as known.
+    private long oldestEpoch = Long.MAX_VALUE;
 
     private final UndoContext context;
     private final int database;
@@ -100,6 +105,7 @@ final class LaterChanges {
                 readCommit(view, epoch.modRevision());
                 readLog(view, epoch.modRevision());
             }
+            addFormerDefinitions(view);
         }
     }
 
@@ -154,6 +160,57 @@ final class LaterChanges {
             case Publication publication -> hadViaRoot |= publication.isViaRoot();
             case null, default -> {}
         }
+    }
+
+    /// Adds the definitions that were replaced before the DROP, while a writer was open that
+    /// committed after it. Only if there can be such definitions are the logs without DDL read.
+    private void addFormerDefinitions(ReadView view) {
+        var copies =
+                ReplacedDefinitions.at(view, database, revision).stream()
+                        .filter(copy -> canChangeBesideWriters(decode(copy.old())))
+                        .toList();
+        if (copies.isEmpty()) {
+            return;
+        }
+        var key = ChangeLogKeys.head(database);
+        for (var head = view.get(key);
+                head != null && head.modRevision() > revision;
+                head = view.history().ended(key, head.modRevision())) {
+            Interrupts.check();
+            oldestEpoch = Math.min(oldestEpoch, firstEpoch(view, head.value()));
+        }
+        copies.stream()
+                .filter(copy -> copy.replacedAt() > oldestEpoch)
+                .forEach(copy -> add(decode(copy.old())));
+    }
+
+    /// Returns whether DDL on an object does not wait for all writers whose changes it renames. A
+    /// partition's writer holds no lock on the tables above it.
+    private static boolean canChangeBesideWriters(@Nullable CatalogObject object) {
+        return object instanceof CatalogView.Namespace
+                || object instanceof Publication
+                || (object instanceof Relation table && table.isPartitioned());
+    }
+
+    /// Returns the epoch of a log's first change, or 0 if the log is no longer kept.
+    private static long firstEpoch(ReadView view, byte[] head) {
+        var reader = new ChangeLogReader(head);
+        try {
+            for (var record = reader.next(view); record != null; record = reader.next(view)) {
+                if (record instanceof ChangeRecord.Epoch first) {
+                    return first.revision();
+                }
+            }
+        } catch (SqlException e) {
+            if (e.state() != SqlState.SNAPSHOT_TOO_OLD) {
+                throw e;
+            }
+        }
+        return 0;
+    }
+
+    private @Nullable CatalogObject decode(ChangeRecord.Definition definition) {
+        return CatalogHistory.decode(database, definition.key(), definition.value());
     }
 
     /// Adds the definitions that a transaction has left.
@@ -220,10 +277,13 @@ final class LaterChanges {
 
         void take(ChangeRecord record) {
             switch (record) {
-                case ChangeRecord.Epoch next -> epoch = next.revision();
+                case ChangeRecord.Epoch next -> {
+                    epoch = next.revision();
+                    oldestEpoch = Math.min(oldestEpoch, epoch);
+                }
                 case ChangeRecord.Definition definition -> {
                     definitions.add(definition);
-                    add(definition.key(), definition.value());
+                    add(decode(definition));
                 }
                 case ChangeRecord.Row row -> changed(row.table());
                 case ChangeRecord.Truncate truncate -> {

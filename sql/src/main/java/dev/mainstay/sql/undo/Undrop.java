@@ -136,10 +136,27 @@ final class Undrop {
     private void step(Function<TableScript, List<String>> part, Consumer<String> runner) {
         for (var dropped : tables.values()) {
             var script = script(dropped);
-            context.under(dropped.past().catalog(), () -> part.apply(script)).stream()
-                    .filter(sql -> !sql.isEmpty())
-                    .forEach(runner);
+            try {
+                context.under(dropped.past().catalog(), () -> part.apply(script)).stream()
+                        .filter(sql -> !sql.isEmpty())
+                        .forEach(runner);
+            } catch (SqlException e) {
+                boolean isNameInUse =
+                        e.state() == SqlState.DUPLICATE_TABLE
+                                || e.state() == SqlState.DUPLICATE_OBJECT;
+                throw isNameInUse ? nameInUse(dropped, e) : e;
+            }
         }
+    }
+
+    /// Rewords the error of DDL that found the name of the table, or of one of its parts, in use.
+    private static SqlException nameInUse(DroppedTable dropped, SqlException cause) {
+        return cause.prefixed(
+                        "cannot bring back table \"%s\", because "
+                                .formatted(dropped.table().name()))
+                .withHint(
+                        "Rename the object that has the name now. A renamed table's indexes and"
+                                + " sequences keep their names.");
     }
 
     private TableScript script(DroppedTable dropped) {

@@ -53,7 +53,8 @@ final class SubscriptionDraft {
                         isStreaming,
                         disablesOnError,
                         synchronousCommit,
-                        isMirror, uptoLsn),
+                        isMirror,
+                        uptoLsn),
                 cluster,
                 before.version() + 1);
     }

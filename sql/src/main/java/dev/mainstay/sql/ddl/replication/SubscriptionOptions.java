@@ -26,7 +26,8 @@ final class SubscriptionOptions {
                     "binary",
                     "streaming",
                     "disable_on_error",
-                    "mirror", "upto_lsn");
+                    "mirror",
+                    "upto_lsn");
     static final Set<String> OF_CREATE =
             Set.of(
                     "connect",
@@ -41,7 +42,8 @@ final class SubscriptionOptions {
                     "disable_on_error",
                     "mirror");
 
-    private static final Set<String> TEXTS = Set.of("slot_name", "synchronous_commit", "lsn", "upto_lsn");
+    private static final Set<String> TEXTS =
+            Set.of("slot_name", "synchronous_commit", "lsn", "upto_lsn");
     private static final String NONE = "none";
 
     private final Map<String, String> texts = new HashMap<>();
