@@ -21,6 +21,11 @@ public interface Peers {
     /// timeout.
     void readIndex(Member leader, Consumer<ReadIndex> done);
 
+    /// Like [#readIndex], but the leader may answer under its read lease.
+    default void leasedReadIndex(Member leader, Consumer<ReadIndex> done) {
+        readIndex(leader, done);
+    }
+
     /// Asks `leader` whether `who` is still a member of the group. Blocks for at most the request
     /// timeout.
     ///

@@ -94,7 +94,24 @@ public final class ReadIndexRounds implements AutoCloseable {
         }
     }
 
-    private record Waiter(boolean hereOnly, boolean isThread, Consumer<ReadIndex> done) {}
+    /// The method by which a read has arrived.
+    private enum Kind {
+        PLAIN,
+        FOR_THREAD,
+        LEASED,
+        HERE
+    }
+
+    private record Waiter(Kind kind, Consumer<ReadIndex> done) {
+
+        boolean hereOnly() {
+            return kind == Kind.HERE;
+        }
+
+        boolean isThread() {
+            return kind == Kind.FOR_THREAD || kind == Kind.LEASED;
+        }
+    }
 
     private final LocalMember local;
     private final Peers peers;
@@ -143,17 +160,22 @@ public final class ReadIndexRounds implements AutoCloseable {
 
     /// See [ReplicatedLog#readIndex].
     public void read(Consumer<ReadIndex> done) {
-        join(new Waiter(false, false, done));
+        join(new Waiter(Kind.PLAIN, done));
     }
 
     /// See [ReplicatedLog#readIndexForThread].
     public void readForThread(Consumer<ReadIndex> done) {
-        join(new Waiter(false, true, done));
+        join(new Waiter(Kind.FOR_THREAD, done));
+    }
+
+    /// See [ReplicatedLog#readIndexLeased].
+    public void readLeased(Consumer<ReadIndex> done) {
+        join(new Waiter(Kind.LEASED, done));
     }
 
     /// Like [#read], but succeeds only if this member is the leader. Serves requests from peers.
     public void readHere(Consumer<ReadIndex> done) {
-        join(new Waiter(true, false, done));
+        join(new Waiter(Kind.HERE, done));
     }
 
     private void join(Waiter waiter) {
@@ -362,7 +384,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         /// form a majority.
         private void ask(Member voter) {
             try {
-                Terms way = waiters.getFirst().isThread ? terms : peers::term;
+                Terms way = waiters.getFirst().isThread() ? terms : peers::term;
                 way.ask(voter, reportedTerm -> recordTerm(voter.id(), reportedTerm));
             } catch (RuntimeException e) {
                 LOG.warn("{} cannot be asked: {}", voter, e.toString());
@@ -420,6 +442,8 @@ public final class ReadIndexRounds implements AutoCloseable {
                 end(new NoLeader("the leader is not ready yet"));
             } else if (waiters.stream().allMatch(Waiter::hereOnly)) {
                 end(new NoLeader("this member does not lead"));
+            } else if (waiters.stream().allMatch(waiter -> waiter.kind == Kind.LEASED)) {
+                peers.leasedReadIndex(leader, this::end);
             } else {
                 peers.readIndex(leader, this::end);
             }
@@ -435,7 +459,7 @@ public final class ReadIndexRounds implements AutoCloseable {
                 inFlight = null;
             }
             for (var waiter : waiters) {
-                boolean isMeant = isLeaders || !waiter.hereOnly || result instanceof NoLeader;
+                boolean isMeant = isLeaders || !waiter.hereOnly() || result instanceof NoLeader;
                 deliver(waiter, isMeant ? result : new NoLeader("this member does not lead"));
             }
             drive();

@@ -42,6 +42,25 @@ public interface ReplicatedLog extends AutoCloseable {
         readIndex(done);
     }
 
+    /// Returns a read index without any message if this member holds a read lease, else
+    /// [LogIndex#NONE]. A follower's index may never be committed, if its leader fails.
+    default LogIndex leasedIndex() {
+        return LogIndex.NONE;
+    }
+
+    /// Returns whether [#leasedIndex] would find a lease now.
+    default boolean holdsReadLease() {
+        return false;
+    }
+
+    /// Like [#readIndexForThread], but a follower lets its leader answer under a lease.
+    default void readIndexLeased(Consumer<ReadIndex> done) {
+        readIndexForThread(done);
+    }
+
+    /// Sets which members get read leases while this member leads, and whether it uses one itself.
+    default void setLeaseMode(LeaseMode mode) {}
+
     /// Like [#readIndex], but succeeds only if this member is the leader. Serves requests from
     /// peers. It never forwards, so two members that each think the other leads cannot deadlock.
     default void readIndexHere(Consumer<ReadIndex> done) {

@@ -127,6 +127,9 @@ public enum Feature {
 
     /// Every member refuses to read the history that an administrator has erased.
     ERASED_HISTORY(4, "ha.erase_history"),
+
+    /// Every member that is elected waits for the read leases of the leader before.
+    READ_LEASES(4, "ha.read_leases"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

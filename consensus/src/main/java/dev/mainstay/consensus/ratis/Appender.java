@@ -1,6 +1,8 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.consensus.lease.ReadLeases;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,6 +51,8 @@ final class Appender extends LogAppenderBase {
 
     private final MainstayRpc.Hooks hooks;
     private final SpareFollowers spares;
+    private final ReadLeases leases;
+    private final MemberId member;
     private final MemberConnection entries;
     private final MemberConnection heartbeats;
     private final MemberConnection installs;
@@ -63,6 +67,9 @@ final class Appender extends LogAppenderBase {
     /// Whether a joining member reports that its checkpoint fetches keep failing. Written by the
     /// sending thread.
     private volatile boolean isJoinFailing;
+
+    /// See [ReadLeases#isReading]. Written by both threads, after each response.
+    private volatile boolean isReading;
 
     /// What wakes the sending thread, which writes this field.
     private volatile WakeOn wakeOn = WakeOn.ANYTHING;
@@ -93,6 +100,8 @@ final class Appender extends LogAppenderBase {
         super(division, leader, follower);
         this.spares = spares;
         this.hooks = hooks;
+        leases = hooks.leases();
+        member = RatisTypes.memberId(follower.getId());
         entries = connection(WireFormat.Kind.ENTRIES, encryption);
         heartbeats = connection(WireFormat.Kind.HEARTBEAT, encryption);
         installs = connection(WireFormat.Kind.INSTALL, encryption);
@@ -118,7 +127,7 @@ final class Appender extends LogAppenderBase {
         while (isRunning()) {
             getLeaderState().checkHealth(getFollower());
             long pause = step();
-            if (isSpare && !hooks.isCommitAwaited()) {
+            if (isSpare && !isCommitAwaited()) {
                 // The commit index has then been held long enough too.
                 heldSinceNanos = System.nanoTime();
                 sleep(HOLD_MILLIS, WakeOn.NOTHING);
@@ -143,9 +152,13 @@ final class Appender extends LogAppenderBase {
     private boolean shouldWake() {
         return switch (wakeOn) {
             case ANYTHING -> true;
-            case ENTRIES -> hooks.isCommitAwaited() || hasAppendEntries();
-            case NOTHING -> hooks.isCommitAwaited();
+            case ENTRIES -> isCommitAwaited() || hasAppendEntries();
+            case NOTHING -> isCommitAwaited();
         };
+    }
+
+    private boolean isCommitAwaited() {
+        return isReading || hooks.isCommitAwaited();
     }
 
     /// Wakes the sending thread. Unlike Ratis' own signal, an unpark is not lost if the thread is
@@ -267,7 +280,7 @@ final class Appender extends LogAppenderBase {
     }
 
     private boolean isDue() {
-        if (hooks.isCommitAwaited()) {
+        if (isCommitAwaited()) {
             return true;
         }
         long now = System.nanoTime();
@@ -292,12 +305,18 @@ final class Appender extends LogAppenderBase {
         Thread.sleep(Math.min(refusals - 1, RETRY_MILLIS_MAX));
     }
 
-    private boolean isTaken(AppendEntriesRequestProto request, AppendEntriesReplyProto answer) {
+    private boolean isTaken(AppendEntriesRequestProto request, AppendEntriesReplyProto answer)
+            throws InterruptedException {
         var follower = getFollower();
         return switch (answer.getResult()) {
             case SUCCESS -> {
                 long match = answer.getMatchIndex();
                 isSpare = request.getEntriesCount() > 0 && becomesSpare(request);
+                // Ratis commits by the match indexes, so the leases hold those back.
+                if (match > getRaftLog().getLastCommittedIndex()
+                        && !leases.awaitCommit(request.getLeaderTerm(), match, this::isRunning)) {
+                    yield false;
+                }
                 boolean isNews = follower.updateMatchIndex(match);
                 follower.updateNextIndex(match + 1);
                 if (isNews) {
@@ -332,7 +351,9 @@ final class Appender extends LogAppenderBase {
                 getRaftLog().getLastCommittedIndex() >= acknowledged.getEntries(0).getIndex();
         return members.getPeer(getFollowerId()) != null
                 && spares.acknowledged(
-                        getFollowerId(), wasCommitted, members.getCurrentPeers().size());
+                        getFollowerId(),
+                        wasCommitted && !isReading,
+                        members.getCurrentPeers().size());
     }
 
     /// Sends a request and records the follower's progress. Both threads use this.
@@ -341,12 +362,30 @@ final class Appender extends LogAppenderBase {
         var follower = getFollower();
         var sendTime = Timestamp.currentTime();
         follower.updateLastRpcSendTime(request.getEntriesCount() == 0);
-        var answer = over.ask(request, AppendEntriesReplyProto.parser());
+        var answer = askWithLease(over, request);
         follower.updateLastRespondedAppendEntriesSendTime(sendTime);
         recordResponse();
         getLeaderState().onFollowerCommitIndex(follower, answer.getFollowerCommit());
         getLeaderState().onAppendEntriesReply(this, answer);
         return answer;
+    }
+
+    private AppendEntriesReplyProto askWithLease(
+            MemberConnection over, AppendEntriesRequestProto request) throws IOException {
+        int count = request.getEntriesCount();
+        long last = count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
+        long index = Math.max(last, getRaftLog().getLastCommittedIndex());
+        var sent = leases.offer(request.getLeaderTerm(), member, index, count == 0);
+        var reply =
+                over.ask(LeaseFields.with(request, sent.offer()), AppendEntriesReplyProto.parser());
+        var answer = LeaseFields.of(reply);
+        var result = reply.getResult();
+        if (answer != null && result != AppendResult.NOT_LEADER && reply.getTerm() == sent.term()) {
+            long stored = result == AppendResult.SUCCESS ? last : NO_INDEX;
+            leases.answered(sent, answer, Math.max(stored, getFollower().getMatchIndex()));
+            isReading = leases.isReading(member);
+        }
+        return reply;
     }
 
     // --- heartbeats
@@ -361,7 +400,9 @@ final class Appender extends LogAppenderBase {
     private void sendHeartbeats() {
         while (isRunning()) {
             entries.disconnectIfStuck();
-            long wait = super.getHeartbeatWaitTimeMs();
+            long quiet = getFollower().getLastRpcSendTime().elapsedTimeMs();
+            long wait =
+                    Math.min(super.getHeartbeatWaitTimeMs(), leases.renewalMillis(member) - quiet);
             if (wait > 0) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(wait, POLL_MILLIS)));
                 continue;

@@ -20,7 +20,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
 
 /// Routes requests to the [GroupGuard] of their group. A guard is created at the first request,
-/// when its group exists. Thread-safe.
+/// when its group exists. The messages of read leases are taken from the requests here, and added
+/// to the responses. Thread-safe.
 final class GroupGuards implements PeerRequests {
 
     private final RaftServer server;
@@ -53,12 +54,30 @@ final class GroupGuards implements PeerRequests {
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
             throws IOException {
-        return of(request.getServerRequest()).append(request);
+        var guard = of(request.getServerRequest());
+        var offer = LeaseFields.of(request);
+        if (offer == null) {
+            return guard.append(request);
+        }
+        var leases = hooks.leases();
+        leases.received(request.getLeaderTerm(), offer);
+        return guard.append(request).thenApply(reply -> LeaseFields.with(reply, leases.answer()));
     }
 
     @Override
     public RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        return of(request.getServerRequest()).vote(request);
+        var vote = of(request.getServerRequest()).vote(request);
+        return LeaseFields.with(vote, hooks.leases().promises());
+    }
+
+    @Override
+    public void voteReceived(RequestVoteRequestProto request, RequestVoteReplyProto vote) {
+        var promises = LeaseFields.of(vote);
+        long term = request.getCandidateTerm();
+        if (promises != null && vote.getTerm() >= term) {
+            var voter = MemberId.parse(request.getServerRequest().getReplyId().toStringUtf8());
+            hooks.leases().voted(term, voter, promises);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
+import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -48,7 +49,26 @@ final class LeadershipTransfers {
 
     void transfer(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
-        changes.transfer(lifecycle.running(), target, timeout, preparation);
+        changes.transfer(lifecycle.running(), target, timeout, this::prepare);
+    }
+
+    /// Lets the followers' read leases run out while writes go on. Otherwise the successor would
+    /// wait for them, and commit nothing meanwhile.
+    private Runnable prepare() {
+        var leases = events.leases();
+        var end = Deadline.in(Duration.ofNanos(leases.stopGrants()));
+        Runnable resumption;
+        try {
+            var _ = end.awaitUninterruptibly(end.remaining(), () -> false);
+            resumption = preparation.get();
+        } catch (RuntimeException | Error e) {
+            leases.resumeGrants();
+            throw e;
+        }
+        return () -> {
+            leases.resumeGrants();
+            resumption.run();
+        };
     }
 
     void prefer(Map<String, Integer> priorities) {

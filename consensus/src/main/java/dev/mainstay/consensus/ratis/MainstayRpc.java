@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.Peers;
+import dev.mainstay.consensus.lease.ReadLeases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -62,6 +63,8 @@ public final class MainstayRpc implements RpcType {
         default long term() {
             return Peers.NO_ANSWER;
         }
+
+        ReadLeases leases();
 
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();

@@ -9,6 +9,7 @@ import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicationThread;
+import dev.mainstay.consensus.lease.ReadLeases;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,6 +51,8 @@ final class MemberEvents
 
         /// See [MainstayRpc.Hooks#makeRoom].
         void makeRoom();
+
+        ReadLeases leases();
 
         /// Reports that this member has won an election. Returns at once.
         void elected();
@@ -269,6 +272,11 @@ final class MemberEvents
     public long term() {
         var server = host.current();
         return server == null ? Peers.NO_ANSWER : server.reportedTerm();
+    }
+
+    @Override
+    public ReadLeases leases() {
+        return host.leases();
     }
 
     @Override

@@ -49,6 +49,9 @@ interface PeerRequests {
     /// Reports that this member has voted for itself and now requests votes.
     default void campaigning() {}
 
+    /// Reports the response to this member's request for a binding vote, before Ratis sees it.
+    default void voteReceived(RequestVoteRequestProto request, RequestVoteReplyProto vote) {}
+
     /// Returns a handler that passes requests straight to Ratis.
     static PeerRequests toRatis(RaftServer server) {
         return new PeerRequests() {

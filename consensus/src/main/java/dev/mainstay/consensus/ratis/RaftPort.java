@@ -411,6 +411,9 @@ final class RaftPort implements RaftServerRpc {
         }
         var answers = RequestVoteReplyProto.parser();
         var answer = askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers);
+        if (!request.getPreVote()) {
+            requests.voteReceived(request, answer);
+        }
         boolean isBehind = answer.getTerm() > request.getCandidateTerm();
         if (isBehind || (request.getPreVote() && answer.getServerReply().getSuccess())) {
             requests.termMayRise();

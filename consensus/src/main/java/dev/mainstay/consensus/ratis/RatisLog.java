@@ -8,6 +8,7 @@ import dev.mainstay.consensus.GroupCommit;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.IsolationDetector;
 import dev.mainstay.consensus.LeadershipOffer;
+import dev.mainstay.consensus.LeaseMode;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
@@ -24,6 +25,8 @@ import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.consensus.lease.ReadLeaseClock;
+import dev.mainstay.consensus.lease.ReadLeases;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -52,6 +55,7 @@ public final class RatisLog implements ReplicatedLog {
     private final Proposals proposals;
     private final GroupCommit groupCommit;
     private final ReadIndexRounds rounds;
+    private final ReadLeases leases;
     private final Checkpoints checkpoints;
     private final CheckpointInstaller installs;
     private final HealthMonitor health;
@@ -79,9 +83,11 @@ public final class RatisLog implements ReplicatedLog {
         this.lifecycle = new ServerLifecycle(plan);
         this.proposals = new Proposals(lifecycle::current, this::refusing);
         this.groupCommit = new GroupCommit("proposer", proposals, clock);
+        var member = new ThisMember(self, lifecycle::current);
+        this.leases = new ReadLeases(member, ReadLeaseClock.ofSystem(), plan.identity().hasLog());
         this.rounds =
                 new ReadIndexRounds(
-                        new ThisMember(self, lifecycle::current),
+                        member,
                         peers,
                         new VoterTerms(plan, peers),
                         timer,
@@ -187,6 +193,26 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public void readIndexForThread(Consumer<ReadIndex> done) {
         rounds.readForThread(done);
+    }
+
+    @Override
+    public LogIndex leasedIndex() {
+        return leases.readIndex();
+    }
+
+    @Override
+    public boolean holdsReadLease() {
+        return leases.isHeld();
+    }
+
+    @Override
+    public void readIndexLeased(Consumer<ReadIndex> done) {
+        rounds.readLeased(done);
+    }
+
+    @Override
+    public void setLeaseMode(LeaseMode mode) {
+        leases.setMode(mode);
     }
 
     @Override
@@ -356,6 +382,7 @@ public final class RatisLog implements ReplicatedLog {
         var gauges = new TreeMap<String, Double>();
         groupCommit.collectGauges(gauges);
         rounds.collectGauges(gauges);
+        leases.collectGauges(gauges);
         gauges.put("elections.won", (double) events.electionsWon());
         gauges.put("apply.stalled.seconds", (double) health.applyStalledSeconds());
         gauges.put("disk.full", health.isDiskFull() ? 1.0 : 0.0);
@@ -417,6 +444,11 @@ public final class RatisLog implements ReplicatedLog {
         @Override
         public void makeRoom() {
             health.makeRoom();
+        }
+
+        @Override
+        public ReadLeases leases() {
+            return leases;
         }
 
         @Override

@@ -3,6 +3,8 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.lease.ReadLeaseClock;
+import dev.mainstay.consensus.lease.ReadLeases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,17 @@ final class SlowFollower implements AutoCloseable {
 
     private static final MainstayRpc.Hooks NO_HOOKS =
             new MainstayRpc.Hooks() {
+                private final ReadLeases leases =
+                        new ReadLeases(
+                                new ThisMember(new MemberId("slow", 1), () -> null),
+                                ReadLeaseClock.ofSystem(),
+                                false);
+
+                @Override
+                public ReadLeases leases() {
+                    return leases;
+                }
+
                 @Override
                 public void makeRoom() {}
 

@@ -25,6 +25,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -114,7 +115,11 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public Map<String, String> nodeSettings() {
-        return local.settings;
+        // An upgraded cluster relies on no clock until its operator says so.
+        boolean hasLeases = new FormatGate(gateway).wasFoundedWith(Feature.READ_LEASES);
+        var settings = new HashMap<>(local.settings);
+        settings.put("ha.read_leases", hasLeases ? "leader" : "off");
+        return settings;
     }
 
     @Override

@@ -27,6 +27,9 @@ public final class FormatGate {
     private static final String GROUP = "format";
     private static final String MEMBER = "format.member.";
 
+    /// The format with which the cluster was founded. Releases before format 4 did not write it.
+    private static final String FOUNDED = "format.founded";
+
     /// Follows the group's format from 3 on. Builds of format 2 never compare that number with
     /// their own, but they stop with this text when the setting is not a plain number.
     private static final String NOTICE =
@@ -65,6 +68,11 @@ public final class FormatGate {
         return format;
     }
 
+    /// Returns whether the cluster has had the feature from its start, and was not upgraded to it.
+    public boolean wasFoundedWith(Feature feature) {
+        return parse(setting(gateway.store(), FOUNDED)) >= feature.format();
+    }
+
     /// Returns the newest format that a member is known to read, without asking the member.
     public int of(Member member) {
         return Math.max(inUse(), parse(setting(gateway.store(), name(member.id()))));
@@ -84,7 +92,9 @@ public final class FormatGate {
     ///
     /// @param runningFormat asks a member for the newest format that its running build reads; 0 if
     ///   the member does not answer
-    public void advance(ToIntFunction<Member> runningFormat) {
+    /// @param isFounder whether this process has founded the cluster. Release 0.1 stored no format,
+    ///   and so its clusters look like new ones otherwise
+    public void advance(ToIntFunction<Member> runningFormat, boolean isFounder) {
         var self = name(gateway.status().self());
         if (parse(setting(gateway.store(), self)) != Feature.NEWEST_FORMAT) {
             write(self, Integer.toString(Feature.NEWEST_FORMAT), null);
@@ -102,6 +112,9 @@ public final class FormatGate {
         }
         if (common > current) {
             LOG.info("all members read format {}: the cluster uses it from now on", common);
+            if (stored == null && (isFounder || gateway.since() == 1)) {
+                write(FOUNDED, Integer.toString(common), null);
+            }
             var value = common + (common > Feature.SQL.format() ? NOTICE : "");
             write(GROUP, value, stored == null ? new byte[0] : stored);
         }

@@ -303,6 +303,16 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
+    public void whenLeased(Deadline deadline, Consumer<Readiness> ready) {
+        parts().reads.whenLeased(deadline, fence.guard(ready));
+    }
+
+    @Override
+    public boolean holdsReadLease() {
+        return parts().dependencies.log.holdsReadLease();
+    }
+
+    @Override
     public void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         parts().reads.whenAtRevision(revision, deadline, ready);
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.consensus.LeaseMode;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
@@ -232,6 +233,11 @@ public final class GroupMembers implements Members {
     @Override
     public void preferLeaders(Map<String, Integer> priorities) {
         log.preferLeaders(priorities);
+    }
+
+    @Override
+    public void setLeaseMode(LeaseMode mode) {
+        log.setLeaseMode(mode);
     }
 
     private void changeAtLeader(@Nullable Member add, @Nullable MemberId remove, Duration timeout)

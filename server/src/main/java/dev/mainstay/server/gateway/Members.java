@@ -1,5 +1,6 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.consensus.LeaseMode;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
@@ -39,6 +40,9 @@ public interface Members {
 
     /// See [dev.mainstay.consensus.ReplicatedLog#preferLeaders]. Does not block.
     default void preferLeaders(Map<String, Integer> priorities) {}
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#setLeaseMode]. Does not block.
+    default void setLeaseMode(LeaseMode mode) {}
 
     /// Adds one member and then removes one; either may be null. A member that was announced as a
     /// replica becomes a replica, any other a voter.

@@ -5,6 +5,7 @@ import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.group.AppliedIndex;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ReadBarriers {
 
     private static final long RETRY_MILLIS = 20;
+
+    /// How long a read waits for the index of a lease, before it asks the leader for one.
+    private static final Duration LEASED_WAIT = Duration.ofMillis(250);
 
     private final ReplicatedLog log;
     private final GroupStateMachine machine;
@@ -44,6 +48,28 @@ final class ReadBarriers {
             log.readIndexForThread(awaiting(deadline, ready));
         } else {
             log.readIndex(awaiting(deadline, ready));
+        }
+    }
+
+    /// Like [#whenStrict], with the index of this node's read lease if it holds one.
+    void whenLeased(Deadline deadline, Consumer<Readiness> ready) {
+        long index = log.leasedIndex().value();
+        if (index < 0) {
+            log.readIndexLeased(awaiting(deadline, ready));
+        } else if (machine.appliedIndex().get() >= index) {
+            new Wait(deadline, ready).until(index);
+        } else {
+            // A follower's index may not be committed yet, and never will be if the leader fails.
+            Consumer<Readiness> orAsk =
+                    readiness -> {
+                        if (readiness instanceof Readiness.Ready) {
+                            ready.accept(readiness);
+                        } else {
+                            log.readIndexLeased(awaiting(deadline, ready));
+                        }
+                    };
+            var waiter = ready instanceof WakeUp ? (WakeUp<Readiness>) orAsk::accept : orAsk;
+            new Wait(Deadline.in(LEASED_WAIT), waiter).until(index);
         }
     }
 

@@ -127,9 +127,18 @@ public final class PeerLinks implements Peers, PeerCalls {
 
     @Override
     public void readIndex(Member leader, Consumer<ReadIndex> done) {
+        readIndex(leader, false, done);
+    }
+
+    @Override
+    public void leasedReadIndex(Member leader, Consumer<ReadIndex> done) {
+        readIndex(leader, true, done);
+    }
+
+    private void readIndex(Member leader, boolean isLeased, Consumer<ReadIndex> done) {
         stub(leader, requestTimeout)
                 .readIndex(
-                        ReadIndexRequest.newBuilder().setGroup(group).build(),
+                        ReadIndexRequest.newBuilder().setGroup(group).setLeased(isLeased).build(),
                         new UnaryObserver<>(
                                 r ->
                                         done.accept(

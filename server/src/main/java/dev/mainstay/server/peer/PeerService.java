@@ -168,6 +168,12 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         }
         // Never forwarded: two members that take each other for the leader would loop forever.
         log.commitAwaited();
+        long leased =
+                request.getLeased() && log.leadingTerm() != 0 ? log.leasedIndex().value() : -1;
+        if (leased >= 0) {
+            answer(answer, ReadIndexResponse.newBuilder().setIndex(leased).build());
+            return;
+        }
         log.readIndexHere(result -> {
             var response = ReadIndexResponse.newBuilder();
             switch (result) {

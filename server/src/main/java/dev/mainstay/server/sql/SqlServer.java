@@ -159,7 +159,7 @@ public final class SqlServer implements AutoCloseable {
         var analyze = engine.autoAnalyze(sessions, catalogs);
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
         var server = new SqlServer(gateway, asyncCommits, transactions, sessions, port, upkeep);
-        upkeep.addJobs(jobs, eventLog, dependencies);
+        upkeep.addJobs(jobs, eventLog, dependencies, identity);
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);
         return server;

@@ -1,5 +1,7 @@
 package dev.mainstay.server.sql;
 
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.LeaseMode;
 import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.NodeCluster;
@@ -33,6 +35,8 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -87,8 +91,9 @@ final class SqlUpkeep implements AutoCloseable {
         indexUpgrade = new IndexUpgrade(transactions, sessions);
     }
 
-    void addJobs(Jobs jobs, EventLog eventLog, SqlServer.Dependencies node) {
-        jobs.everywhere("raise format", this::raiseFormat);
+    void addJobs(Jobs jobs, EventLog eventLog, SqlServer.Dependencies node, Identity identity) {
+        boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
+        jobs.everywhere("raise format", () -> raiseFormat(isFounder));
         jobs.everywhere("sample position", cluster::samplePosition);
         jobs.everywhere("discard intents", transactions.store()::runUpkeep);
         jobs.everywhere("delay replay", this::delayReplay);
@@ -120,12 +125,12 @@ final class SqlUpkeep implements AutoCloseable {
         };
     }
 
-    private void raiseFormat() {
+    private void raiseFormat(boolean isFounder) {
         var refusal = FormatGate.refusal(gateway.store());
         if (refusal != null) {
             Halt.now(refusal);
         }
-        formats.advance(cluster::runningFormat);
+        formats.advance(cluster::runningFormat, isFounder);
     }
 
     private void delayReplay() {
@@ -149,8 +154,16 @@ final class SqlUpkeep implements AutoCloseable {
         gateway.members().preferLeaders(leaderPriorities());
         if (!gateway.isStarting()) {
             gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
+            gateway.members().setLeaseMode(leaseMode());
             archiver.configure(sessions.systemValues());
         }
+    }
+
+    private LeaseMode leaseMode() {
+        var values = new HashMap<>(cluster.nodeSettings());
+        values.putAll(sessions.systemValues());
+        return LeaseMode.valueOf(
+                SettingRules.value("ha.read_leases", values).toUpperCase(Locale.ROOT));
     }
 
     /// Reads the value that [#applySettings] has last seen, and so does not block.

@@ -120,6 +120,18 @@ final class MetricNames {
                             "strict_read_rounds",
                             "Rounds in which this member asked a majority to confirm strict"
                                     + " reads."),
+                    counter(
+                            "log.leases.reads",
+                            "leased_reads",
+                            "Reads that this member has served or confirmed under its read lease."),
+                    gauge(
+                            "log.leases.held",
+                            "read_lease_held",
+                            "1 while this member holds a read lease."),
+                    gauge(
+                            "log.leases.granted",
+                            "read_leases_granted",
+                            "On the leader: the followers that hold a read lease."),
                     sync("mean"),
                     sync("p99"),
                     sync("max"),

@@ -95,7 +95,7 @@ class SqlReplicationTest {
                 "all can read what SQL writes",
                 () -> {
                     for (var member : group.running()) {
-                        new FormatGate(member.gateway()).advance(_ -> Feature.NEWEST_FORMAT);
+                        new FormatGate(member.gateway()).advance(_ -> Feature.NEWEST_FORMAT, true);
                     }
                     return new FormatGate(leader.gateway()).allows(Feature.SQL);
                 });

@@ -183,6 +183,8 @@ public final class CatalogCodec {
                 values.keySet().stream()
                         .anyMatch(name ->
                                 name.startsWith("ha.archive") || name.equals("archive_timeout")));
+        values.keySet()
+                .forEach(name -> to.uses(Feature.READ_LEASES, name.startsWith("ha.read_leases")));
         to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
         return to.texts(values);
     }

@@ -3,19 +3,26 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.setting.LsnSetting;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Derives a session's [Recency] from `ha.read_mode` and its related settings, and caches it.
 final class ReadMode {
     private final SessionSettings settings;
+    private final ReplicatedStore store;
     private Recency recency = Recency.STRICT;
+
+    /// What `auto` means on a standby that is not held back, if `ha.read_leases` is `all`.
+    private @Nullable Recency leased;
 
     /// The settings' change count and the standby state from which `recency` was derived.
     private int changes = -1;
 
     private boolean wasLocal;
 
-    ReadMode(SessionSettings settings) {
+    ReadMode(SessionSettings settings, ReplicatedStore store) {
+        this.store = store;
         this.settings = settings;
     }
 
@@ -24,15 +31,24 @@ final class ReadMode {
         if (changes != settings.changes() || wasLocal != isLocal) {
             changes = settings.changes();
             wasLocal = isLocal;
-            recency =
-                    new Recency(
-                            mode(settings.get("ha.read_mode")),
-                            settings.number("ha.max_staleness"),
-                            Recency.WhenStale.valueOf(
-                                    settings.get("ha.stale_action").toUpperCase(Locale.ROOT)),
-                            LsnSetting.parse(settings.get("ha.min_lsn")));
+            var name = settings.get("ha.read_mode");
+            recency = recency(mode(name));
+            boolean isLeased =
+                    isLocal && name.equals("auto") && settings.get("ha.read_leases").equals("all");
+            leased = isLeased ? recency(Recency.Mode.LEASED) : null;
         }
-        return recency;
+        // A standby cluster, and a node whose replay is paused or delayed, are behind on purpose.
+        return leased == null || store.isReadOnly() || store.replay().position() != null
+                ? recency
+                : leased;
+    }
+
+    private Recency recency(Recency.Mode mode) {
+        return new Recency(
+                mode,
+                settings.number("ha.max_staleness"),
+                Recency.WhenStale.valueOf(settings.get("ha.stale_action").toUpperCase(Locale.ROOT)),
+                LsnSetting.parse(settings.get("ha.min_lsn")));
     }
 
     private Recency.Mode mode(String name) {

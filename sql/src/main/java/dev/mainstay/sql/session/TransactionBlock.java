@@ -62,7 +62,7 @@ public final class TransactionBlock {
         transactions = context.node.transactions();
         settings = context.settings;
         modes = context.modes;
-        readMode = new ReadMode(settings);
+        readMode = new ReadMode(settings, transactions.store());
     }
 
     public State state() {

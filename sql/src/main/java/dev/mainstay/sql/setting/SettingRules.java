@@ -50,7 +50,7 @@ public final class SettingRules {
         return switch (name) {
             case "config_file", "data_directory", "hba_file", "listen_addresses" -> true;
             case "ssl", "ssl_ca_file", "ssl_cert_file", "ssl_crl_file", "ssl_key_file" -> true;
-            case "ha.history_retention", "ha.history_retention_bytes" ->
+            case "ha.history_retention", "ha.history_retention_bytes", "ha.read_leases" ->
                     !systemValues.get().containsKey(name);
             default -> false;
         };

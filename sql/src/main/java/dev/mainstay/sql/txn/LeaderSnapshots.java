@@ -75,7 +75,8 @@ public final class LeaderSnapshots {
         if (assumed == null || !views.isAssuming || isProven(assumed)) {
             return true;
         }
-        store.open(Recency.STRICT).close();
+        boolean isLeased = transaction.recency().mode() == Recency.Mode.LEASED;
+        store.open(isLeased ? Recency.LEASED : Recency.STRICT).close();
         return store.term() == assumed.term;
     }
 

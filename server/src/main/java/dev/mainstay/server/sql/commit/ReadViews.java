@@ -95,7 +95,7 @@ final class ReadViews {
             return;
         }
         try {
-            waits.awaitReady(ready -> gateway.whenStrict(Deadline.in(CATCH_UP_TIMEOUT), ready));
+            waits.awaitReady(ready -> gateway.whenLeased(Deadline.in(CATCH_UP_TIMEOUT), ready));
         } catch (SqlException _) {
             // The caller uses this node's current state.
         }
