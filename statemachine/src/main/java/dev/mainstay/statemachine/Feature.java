@@ -109,6 +109,9 @@ public enum Feature {
     /// Stored SQL gives the field names of a whole row whose columns need other aliases.
     FIELD_NAMES(4, "field names in a stored query"),
 
+    /// A database in which case and character classes follow LC_CTYPE.
+    CTYPE(4, "LC_CTYPE"),
+
     /// A subscription stores that its tables mirror the publisher's.
     MIRROR_SUBSCRIPTIONS(4, "a subscription with mirror = true"),
 

@@ -8,11 +8,12 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether a statement can meet any collation that differs from "C". If it cannot, the
-/// analyzer skips [QueryCollations].
+/// Tells whether a statement can meet any collation whose rules differ from [Collator#C]. If it
+/// cannot, the analyzer skips [QueryCollations].
 final class CollationUse {
 
     static final int PG_COLLATION_FOR = 3162;
@@ -24,7 +25,9 @@ final class CollationUse {
     CollationUse(AnalysisState analysis) {
         this.analysis = analysis;
         collations = analysis.collations;
-        isFound = !collations.ofDatabase().isC();
+        isFound =
+                !collations.ofDatabase().isC()
+                        || !collations.ctype(Collation.DEFAULT).equals(Collator.C);
     }
 
     boolean isIn(Query query) {
@@ -75,14 +78,21 @@ final class CollationUse {
     }
 
     private void visitCollation(int oid) {
-        isFound |= oid != 0 && oid != Collation.DEFAULT && oid != Collation.C;
+        isFound |=
+                oid != 0
+                        && oid != Collation.DEFAULT
+                        && (oid != Collation.C || collations.obeysCtype());
     }
 
     private void visitType(int type) {
-        if (type >= Oids.FIRST_USER_OID && !isFound) {
-            int collation = collations.ofType(type);
-            visitCollation(collation);
-            isFound |= collation == 0 && !collations.collator(type, 0).isC();
+        if (isFound) {
+            return;
+        }
+        int collation = collations.ofType(type);
+        visitCollation(collation);
+        if (collation == 0 && type >= Oids.FIRST_USER_OID) {
+            isFound = !collations.collator(type, 0).isC();
+            visit(analysis.catalog.relationOfType(type));
         }
     }
 }

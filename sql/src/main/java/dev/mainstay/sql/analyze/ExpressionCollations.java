@@ -197,6 +197,9 @@ final class ExpressionCollations {
 
     private int operator(int operator, List<DerivedCollation> arguments) {
         var input = merge(arguments);
+        if (CollatedOperators.usesCtype(operator)) {
+            return CollatedOperators.of(operator, collations.ctype(input.usable()));
+        }
         return CollatedOperators.of(
                 operator,
                 input.fields().isEmpty() ? collator(arguments, input) : input.collator(collations));
@@ -222,6 +225,10 @@ final class ExpressionCollations {
         if (function == CollationUse.PG_COLLATION_FOR) {
             return marked(call, input, Collator.C);
         }
+        if (builtIn != null && CollatedFunctions.usesCtype(builtIn)) {
+            var ctype = collations.ctype(input.usable());
+            return CollatedFunctions.depends(builtIn, ctype) ? marked(call, input, ctype) : call;
+        }
         if (builtIn != null && !isExtreme && !CollatedFunctions.isListed(builtIn)) {
             return call;
         }
@@ -239,7 +246,9 @@ final class ExpressionCollations {
     /// aggregate or operator may instead call a built-in function, which has "C" unless the call is
     /// marked.
     private boolean mattersToUserCode(Expr call, DerivedCollation input, Collator collator) {
-        return (input.usable() != 0 && !collator.equals(collations.ofDatabase()))
+        int own = input.usable();
+        return (own != 0 && !collator.equals(collations.ofDatabase()))
+                || (own != 0 && !collations.ctype(own).equals(collations.ctype(Collation.DEFAULT)))
                 || (!(call instanceof Expr.FunctionCall) && !collator.isC());
     }
 

@@ -58,7 +58,7 @@ final class LiteralAnalyzer {
     /// Parses a literal's text with the input function of a type, which must not be a domain.
     Object read(int type, String text, int typmod, int location) {
         try {
-            var builtIn = Types.of(type);
+            var builtIn = Types.ofAnyDatabase(type);
             var codec = (builtIn == null ? analysis.types.type(type) : builtIn).codec();
             return codec.parse(text, typmod, formats);
         } catch (SqlException e) {

@@ -60,7 +60,7 @@ public final class BuiltInObjects {
     public static final int FIRST_DATABASE = DatabaseKeys.FIRST;
 
     private static final int TEMPLATE0 = 4;
-    private static final int TEMPLATE1 = 1;
+    static final int TEMPLATE1 = 1;
 
     private static final Map<Key, CatalogObject> OBJECTS = objects();
 

@@ -51,6 +51,7 @@ public final class CatalogCodec {
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
             case RoleKey k -> to.uses(Feature.ROLE_KEYS, true).number(k.role()).text(k.text());
+            case CtypeMark mark -> to.uses(Feature.CTYPE, true).number(mark.database());
             case PgDatabase database -> database(to.uses(Feature.DATABASES, true), database);
             case Comment c ->
                     to.number(c.catalog())
@@ -95,7 +96,9 @@ public final class CatalogCodec {
                             .text(e.name())
                             .number(e.namespace())
                             .number(e.owner())
-                            .text(e.version());
+                            .text(e.version())
+                            .since(Feature.CTYPE)
+                            .flag(e.isAscii());
         }
     }
 
@@ -129,6 +132,7 @@ public final class CatalogCodec {
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);
             case CatalogPrefix.ROLE_KEY -> new RoleKey(from.number(), from.text());
+            case CatalogPrefix.CTYPE_MARK -> new CtypeMark(from.number());
             case CatalogPrefix.DATABASE -> database(from);
             case CatalogPrefix.COMMENT ->
                     Comment.fromStored(from.number(), from.number(), from.number(), from.text());
@@ -164,7 +168,8 @@ public final class CatalogCodec {
                             from.text(),
                             from.number(),
                             from.number(),
-                            from.text());
+                            from.text(),
+                            from.flag());
             default -> throw new IllegalStateException("unknown catalog object " + kind);
         };
     }

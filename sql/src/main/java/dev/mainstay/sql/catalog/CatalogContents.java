@@ -144,6 +144,7 @@ final class CatalogContents {
             case Comment _,
                     Grants _,
                     DefaultGrants _,
+                    CtypeMark _,
                     RoleKey _,
                     RoleMembership _,
                     RoleSettings _ -> {}

@@ -6,6 +6,7 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -204,7 +205,28 @@ public final class CatalogEditor {
         keys.forEach(key -> transaction.delete(CatalogKeys.stored(databaseOid, key).bytes()));
     }
 
+    /// Marks the built-in databases of a new cluster, with the first change to its catalog. The
+    /// marks take no lock, since all transactions that write them write the same.
+    private void markNewCluster() {
+        transactions.store().awaitFormat();
+        var newest = transaction.getNewest(CatalogKeys.EPOCH.bytes());
+        for (var mark : CtypeMark.OF_NEW_CLUSTER) {
+            if (!transactions.store().allows(Feature.CTYPE)) {
+                transaction.readSet().expectAbsent(stored(mark.key()));
+            } else if (newest == null || transaction.getNewest(stored(mark.key())) != null) {
+                store(mark.key(), CatalogCodec.encode(mark, transactions::require), mark);
+            }
+        }
+    }
+
     private void write(Key key, byte @Nullable [] value, @Nullable CatalogObject object) {
+        if (view.isInitial()) {
+            markNewCluster();
+        }
+        store(key, value, object);
+    }
+
+    private void store(Key key, byte @Nullable [] value, @Nullable CatalogObject object) {
         if (value == null) {
             transaction.delete(stored(key));
         } else {

@@ -32,6 +32,7 @@ public final class CatalogKeys {
         CatalogPrefix.GRANTS,
         CatalogPrefix.DATABASE,
         CatalogPrefix.COMMENT,
+        CatalogPrefix.CTYPE_MARK,
         CatalogPrefix.ROLE_KEY,
         CatalogPrefix.ROLE_MEMBERSHIP,
         CatalogPrefix.ROLE_SETTINGS,
@@ -75,7 +76,8 @@ public final class CatalogKeys {
         var bytes = key.bytes();
         return switch (bytes[bytes[1] == CatalogPrefix.NAME ? 2 : 1]) {
             case CatalogPrefix.DATABASE, CatalogPrefix.ROLE, CatalogPrefix.SUBSCRIPTION -> true;
-            case CatalogPrefix.ROLE_KEY,
+            case CatalogPrefix.CTYPE_MARK,
+                    CatalogPrefix.ROLE_KEY,
                     CatalogPrefix.ROLE_MEMBERSHIP,
                     CatalogPrefix.ROLE_SETTINGS ->
                     true;

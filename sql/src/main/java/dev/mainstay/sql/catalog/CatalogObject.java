@@ -14,6 +14,7 @@ public sealed interface CatalogObject
                 PgDatabase,
                 Publication,
                 PublicationMember,
+                CtypeMark,
                 RoleKey,
                 RoleMembership,
                 Relation,

@@ -174,6 +174,22 @@ public final class CatalogSnapshot implements CatalogView {
         return (PgDatabase) object(PgDatabase.key(oid));
     }
 
+    @Override
+    public boolean obeysCtype(int databaseOid) {
+        return isInitial() || object(new CtypeMark(databaseOid).key()) != null;
+    }
+
+    /// Returns whether no build has ever changed the cluster's catalog.
+    boolean isInitial() {
+        return contents.equals(CatalogContents.INITIAL);
+    }
+
+    /// Returns whether the database has only the objects of `template0`.
+    public boolean isEmptyDatabase() {
+        return ownObjects().stream()
+                .allMatch(one -> one.equals(BuiltInObjects.all().get(one.key())));
+    }
+
     /// Returns the objects that belong to this database alone.
     public List<CatalogObject> ownObjects() {
         return objects().stream().filter(object -> !CatalogKeys.isShared(object.key())).toList();

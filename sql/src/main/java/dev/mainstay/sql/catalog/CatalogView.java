@@ -58,6 +58,23 @@ public interface CatalogView {
         return database;
     }
 
+    /// Returns whether case and character classes follow LC_CTYPE in a database: see [CtypeMark].
+    boolean obeysCtype(int databaseOid);
+
+    /// Returns the locale that a database uses in place of an LC_CTYPE, which is that to show.
+    default String ctypeIn(int databaseOid, String ctype) {
+        return LibcLocales.isAscii(ctype) && !obeysCtype(databaseOid) ? "C.UTF-8" : ctype;
+    }
+
+    /// Returns whether the database's LC_CTYPE knows only ASCII. Text search and `pg_trgm` depend
+    /// on that, whatever the collation and its provider are.
+    default boolean hasAsciiCtype() {
+        var database = database(databaseOid());
+        return database != null
+                && LibcLocales.isAscii(database.ctype())
+                && obeysCtype(database.oid());
+    }
+
     @Nullable Relation relation(int oid);
 
     @Nullable Relation relation(int namespace, String name);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param provider `d` for the database's default, `c` for libc, `i` for ICU
 /// @param encoding -1 if the collation suits all encodings
 /// @param locale LC_COLLATE for libc, or ICU's locale
-/// @param ctype LC_CTYPE for libc; only shown
+/// @param ctype LC_CTYPE for libc
 /// @param version the collator's version when the collation was created or refreshed, or null
 @Copyable
 public record Collation(

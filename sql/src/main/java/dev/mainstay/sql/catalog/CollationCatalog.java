@@ -141,6 +141,34 @@ public final class CollationCatalog {
         };
     }
 
+    /// Returns whether the collations of this database follow their LC_CTYPE: see [CtypeMark].
+    public boolean obeysCtype() {
+        return catalog.obeysCtype(catalog.databaseOid());
+    }
+
+    /// Returns the collator that decides about case and character classes under a collation. For
+    /// libc that is the one of LC_CTYPE, which may differ from the one that orders.
+    public Collator ctype(int collation) {
+        if (collation == 0 || !obeysCtype()) {
+            return collator(collation);
+        }
+        if (collation != Collation.DEFAULT) {
+            var found = get(collation);
+            return found.provider() == Collation.ICU
+                    ? found.collator()
+                    : LibcLocales.ctype(found.ctype());
+        }
+        var database = catalog.database(catalog.databaseOid());
+        return database == null || database.icuLocale() != null
+                ? ofDatabase()
+                : LibcLocales.ctype(database.ctype());
+    }
+
+    /// Returns whether the default collation knows only the letters of ASCII.
+    public boolean isDefaultAscii() {
+        return catalog.hasAsciiCtype() && ctype(Collation.DEFAULT).isAscii();
+    }
+
     /// Returns the collator that orders the values of a type. As in PostgreSQL, the fields of a
     /// composite type have their own collations, and the strings in `jsonb` the database's.
     ///

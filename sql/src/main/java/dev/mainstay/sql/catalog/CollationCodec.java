@@ -9,7 +9,8 @@ final class CollationCodec {
     private CollationCodec() {}
 
     static void writeCollator(CatalogFieldWriter to, Collator collator) {
-        to.text(collator.kind().name())
+        to.uses(Feature.CTYPE, collator.isAscii())
+                .text(collator.kind().name())
                 .text(collator.locale())
                 .flag(collator.isDeterministic())
                 .text(collator.version())

@@ -4,7 +4,10 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 
 /// An extension that is installed.
-public record Extension(int oid, String name, int namespace, int owner, String version)
+///
+/// @param isAscii whether the database's default collation knows only ASCII, as `citext` then does
+public record Extension(
+        int oid, String name, int namespace, int owner, String version, boolean isAscii)
         implements CatalogObject {
 
     /// The first oid of the extensions that CREATE EXTENSION installs. It must not be below 16384:
@@ -13,6 +16,14 @@ public record Extension(int oid, String name, int namespace, int owner, String v
 
     /// The number that stands for [#FIRST_OID] in stored keys and values.
     private static final int FIRST_STORED = 13_590;
+
+    public Extension(int oid, String name, int namespace, int owner, String version) {
+        this(oid, name, namespace, owner, version, false);
+    }
+
+    public Extension with(int newNamespace, int newOwner) {
+        return new Extension(oid, name, newNamespace, newOwner, version, isAscii);
+    }
 
     @Override
     public Key key() {

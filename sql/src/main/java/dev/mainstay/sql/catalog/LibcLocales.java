@@ -24,6 +24,16 @@ public final class LibcLocales {
                 || (match.matches() && PredefinedCollations.hasLocale(match.replaceFirst("$1-$2")));
     }
 
+    /// Returns whether a locale knows only the letters of ASCII.
+    public static boolean isAscii(String name) {
+        return name.equals("C") || name.equals("POSIX");
+    }
+
+    /// Returns the rules for case and character classes of a locale that [#exists].
+    public static Collator ctype(String name) {
+        return isAscii(name) ? Collator.ASCII : collator(name);
+    }
+
     /// Returns the collator of a locale that [#exists].
     public static Collator collator(String name) {
         var known = COLLATORS.get(name);

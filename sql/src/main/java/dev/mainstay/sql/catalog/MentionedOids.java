@@ -61,6 +61,7 @@ final class MentionedOids {
             case PgDatabase _, Subscription _ -> {}
             case CatalogView.Namespace _,
                     CatalogView.Role _,
+                    CtypeMark _,
                     RoleKey _,
                     RoleMembership _,
                     RoleSettings _ -> {}

@@ -36,6 +36,7 @@ final class NameKeys {
             case Comment _,
                     Grants _,
                     DefaultGrants _,
+                    CtypeMark _,
                     RoleKey _,
                     RoleMembership _,
                     RoleSettings _ ->

@@ -161,13 +161,13 @@ public final class PastCatalog {
             case TextSearchObject s -> s.with(s.namespace(), s.name(), todaysOwner(s));
             case Publication publication ->
                     publication.with(publication.name(), todaysOwner(publication));
-            case Extension e ->
-                    new Extension(e.oid(), e.name(), e.namespace(), todaysOwner(e), e.version());
+            case Extension e -> e.with(e.namespace(), todaysOwner(e));
             // Without a default, a new kind of object must say here whether it names a role.
             case Comment _, PublicationMember _, TableStatistics _ -> old;
             case null -> null;
             case Grants _, DefaultGrants _ -> throw new AssertionError(old);
             case CatalogView.Role _,
+                    CtypeMark _,
                     RoleKey _,
                     RoleMembership _,
                     RoleSettings _,

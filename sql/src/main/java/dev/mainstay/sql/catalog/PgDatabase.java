@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param connectionLimit the most sessions on each node; -1 for no limit
 /// @param collate the locale of the default collation, unless there is an `icuLocale`
-/// @param ctype only shown
+/// @param ctype LC_CTYPE as it was written; see [CatalogView#ctypeIn]
 /// @param collatorVersion the collator's version when the database was created or refreshed
 @Copyable
 public record PgDatabase(
@@ -58,9 +58,9 @@ public record PgDatabase(
         return withCollatorVersion(actual.isEmpty() ? null : actual);
     }
 
-    /// Returns the value of `lc_collate` or `lc_ctype`.
-    public String locale(String setting) {
-        return setting.equals("lc_ctype") ? ctype : collate;
+    /// Returns the LC_CTYPE that the database uses.
+    public String ctypeInUse(CatalogView catalog) {
+        return catalog.ctypeIn(oid, ctype);
     }
 
     /// Returns the error for a session whose database is gone.

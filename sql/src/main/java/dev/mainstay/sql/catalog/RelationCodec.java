@@ -276,7 +276,7 @@ final class RelationCodec {
                 .since(Feature.COLLATIONS)
                 .uses(Feature.COLLATIONS, Collation.isNew(part.collation()))
                 .optional(
-                        part.collator().isC() ? null : part.collator(),
+                        part.collator().equals(Collator.C) ? null : part.collator(),
                         CollationCodec::writeCollator);
     }
 

@@ -12,6 +12,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.RecordCodec;
+import dev.mainstay.sql.type.TextCodec;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -216,9 +217,21 @@ final class UserTypes {
             case UserType type when type.kind() == TypeKind.DOMAIN -> domain(type);
             case UserType type -> range(type);
             case Relation relation -> composite(relation);
-            case Extension _ -> Types.get(oid).renamed(source.name.namespace(), source.name.name());
+            case Extension extension ->
+                    member(extension, Types.get(oid))
+                            .renamed(source.name.namespace(), source.name.name());
             default -> throw new IllegalStateException("no type: " + source.object);
         };
+    }
+
+    /// Returns a type of an extension with the codec that it has in this database.
+    private PgType member(Extension extension, PgType type) {
+        if (extension.isAscii() && type.oid() == Oids.CITEXT) {
+            return type.withCodec(TextCodec.ASCII_CITEXT);
+        }
+        return extension.isAscii() && type.element() == Oids.CITEXT
+                ? type.withCodec(new ArrayCodec(get(Oids.CITEXT)))
+                : type;
     }
 
     private PgType array(int oid, Source source, int elementOid) {

@@ -21,7 +21,7 @@
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].
 /// - Collations: [Collation], [CollationCatalog], [PredefinedCollations], [LibcLocales],
-///   [CollationCodec].
+///   [CollationCodec], [CtypeMark].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].
 /// - Partitions and inheritance: [Inheritance], [InheritanceTree], [InheritanceCodec],
 ///   [PartitionKey], [PartitionBound], [ColumnMap].

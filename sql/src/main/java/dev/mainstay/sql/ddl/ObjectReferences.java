@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.CtypeMark;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
@@ -181,7 +182,7 @@ public final class ObjectReferences {
             }
             case PgDatabase database -> role(database.owner());
             // Statistics of a table that is gone are never read, and a key may outlive its role.
-            case Role _, RoleKey _, TableStatistics _ -> {}
+            case CtypeMark _, Role _, RoleKey _, TableStatistics _ -> {}
         }
     }
 

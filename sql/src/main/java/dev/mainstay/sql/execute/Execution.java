@@ -158,9 +158,13 @@ public final class Execution implements AutoCloseable {
 
     /// Returns a type that an analyzed expression names. Throws 42704 if it does not exist.
     public PgType type(int oid) {
-        var type = Types.of(oid);
+        var type = Types.ofAnyDatabase(oid);
         if (type == null) {
             type = catalog().type(oid);
+        }
+        if (type == null) {
+            // DROP EXTENSION still reads the columns of its types.
+            type = Types.of(oid);
         }
         if (type == null) {
             throw ObjectErrors.noTypeWithOid(oid);

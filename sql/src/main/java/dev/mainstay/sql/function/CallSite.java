@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Inet;
@@ -58,6 +59,16 @@ public record CallSite(
         var types = argumentTypes.stream().map(current).toList();
         return new CallSite(
                 env, types, resultType, isVariadic, columns, collation, collator, checkedRole);
+    }
+
+    /// Returns whether only the characters of ASCII have a case and a class in this call.
+    public boolean isAscii() {
+        return collator.isAscii();
+    }
+
+    /// Returns the same as [#isAscii] for the database's default collation.
+    public boolean isDefaultAscii() {
+        return CollationCatalog.of(env.catalog()).isDefaultAscii();
     }
 
     /// Returns the type of the first argument under the call's collator.

@@ -4,18 +4,21 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the built-in functions whose results depend on a collation, and implements them for
-/// collators other than "C". The plain implementations in [Builtins] know of no collation, and pay
+/// collators other than "C". The plain implementations in [Builtins] know of no locale, and pay
 /// nothing for them.
 public final class CollatedFunctions {
 
@@ -28,6 +31,10 @@ public final class CollatedFunctions {
 
     private static final Map<String, Rule> RULES = new HashMap<>();
 
+    /// The sources of the functions that depend on LC_CTYPE. Their plain implementations ask
+    /// [CallSite#isAscii].
+    private static final Set<String> CTYPE = new HashSet<>();
+
     static {
         addComparisons();
         addSearches();
@@ -36,7 +43,18 @@ public final class CollatedFunctions {
 
     private CollatedFunctions() {}
 
+    /// Returns whether a function converts case or tests character classes. The searches of
+    /// `citext` do, whose sources are their oids.
+    public static boolean usesCtype(Procedure function) {
+        return CTYPE.contains(function.source())
+                || (function.source().startsWith("#")
+                        && function.argumentTypes().contains(Oids.CITEXT));
+    }
+
     public static boolean depends(Procedure function, Collator collator) {
+        if (collator.isAscii()) {
+            return usesCtype(function);
+        }
         var rule = RULES.get(function.source());
         return rule != null && rule.depends().test(collator);
     }
@@ -141,8 +159,10 @@ public final class CollatedFunctions {
                         + " text_to_table text_to_table_null",
                 "substring searches");
         for (var function : BuiltInProcedures.all()) {
-            if (function.source().matches("regexp_.*|(text|name)(ic)?regex(?!.*support).*")) {
-                refuse(function.source(), "regular expressions");
+            var source = function.source();
+            if (source.matches("regexp_.*|(text|name)(ic)?regex(?!.*support).*")) {
+                refuse(source, "regular expressions");
+                CTYPE.add(source);
             }
         }
     }
@@ -175,14 +195,17 @@ public final class CollatedFunctions {
     }
 
     private static void addCaseConversions() {
+        var likes = "texticlike texticnlike nameiclike nameicnlike";
+        CTYPE.addAll(List.of(likes.split(" ", -1)));
         for (var name : List.of("upper", "lower", "initcap")) {
+            CTYPE.add(name);
             add(
                     name,
                     Collator::hasOwnCase,
                     _ -> (Fn.One) (call, a) -> converted(call, name, StrictArguments.text(a)));
         }
         add(
-                "texticlike texticnlike nameiclike nameicnlike",
+                likes,
                 Collator::hasOwnCase,
                 plain ->
                         (Fn.Two)

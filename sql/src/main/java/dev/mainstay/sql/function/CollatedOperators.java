@@ -26,11 +26,18 @@ public final class CollatedOperators {
 
     /// Returns the operator to use under a collator.
     public static int of(int operator, Collator collator) {
-        var plain = collator.isC() ? null : BuiltInOperators.of(plain(operator));
+        var plain = collator.equals(Collator.C) ? null : BuiltInOperators.of(plain(operator));
         var function = plain == null ? null : BuiltInProcedures.of(plain.function());
         return function != null && CollatedFunctions.depends(function, collator)
                 ? number(plain(operator), collator)
                 : plain(operator);
+    }
+
+    /// Returns whether an operator takes the collator of LC_CTYPE, and not the one that orders.
+    public static boolean usesCtype(int operator) {
+        var plain = BuiltInOperators.of(plain(operator));
+        var function = plain == null ? null : BuiltInProcedures.of(plain.function());
+        return function != null && CollatedFunctions.usesCtype(function);
     }
 
     /// Returns the btree family that orders by a collator.

@@ -136,11 +136,7 @@ public final class ComparisonFunctions {
         add(builtins, "name", "text", "btnametextcmp", texts);
         add(builtins, "text", "name", "bttextnamecmp", texts);
         add(builtins, "char", "", "btcharcmp", texts);
-        Order caseless = Types.get(Oids.CITEXT).codec()::compare;
-        add(builtins, "citext_", "", "citext_cmp", caseless);
-        addExtremes(builtins, "citext_", caseless);
-        inequality(builtins, "citext_pattern_", "", caseless);
-        compare(builtins, "citext_pattern_cmp", caseless);
+
         Order padded = Types.get(Oids.BPCHAR).codec()::compare;
         add(builtins, "bpchar", "", "bpcharcmp", padded);
         inequality(builtins, "bpchar_pattern_", "", padded);

@@ -23,7 +23,6 @@ public final class HashFunctions {
         {"hashoid", Oids.OID},
         {"hashoidvector", Oids.OIDVECTOR},
         {"hashtext", Oids.TEXT},
-        {"citext_hash", Oids.CITEXT},
         {"hashname", Oids.NAME},
         {"hashbpchar", Oids.BPCHAR},
         {"hashvarlena", Oids.BYTEA},
@@ -53,6 +52,10 @@ public final class HashFunctions {
             builtins.one(source, (_, a) -> hash(type, a))
                     .two(extended, (_, a, b) -> hash(type, a, int8(b)));
         }
+        builtins.one("citext_hash", (call, a) -> hash(call.baseType(call.argumentType(0)), a))
+                .two(
+                        "citext_hash_extended",
+                        (call, a, b) -> hash(call.baseType(call.argumentType(0)), a, int8(b)));
         // These functions are shared by several types.
         builtins.one("hashchar", (call, a) -> hash(call.argumentType(0), a))
                 .two("hashcharextended", (call, a, b) -> hash(call.argumentType(0), a, int8(b)))

@@ -40,12 +40,18 @@ record ValueHash(@Nullable Long seed) {
             case Oids.BOOL -> int4((boolean) value ? 1 : 0);
             case Oids.INTERNAL_CHAR -> int4(internalChar((String) value));
             case Oids.BPCHAR -> text(Texts.trimBlanks((String) value));
-            case Oids.CITEXT -> text(Texts.mapped((String) value, Character::toLowerCase));
+            case Oids.CITEXT -> text(folded(type, value));
             case Oids.OIDVECTOR -> oids((PgArray) value);
             case Oids.TID -> tid(RowId.hash(value));
             case Oids.MACADDR, Oids.MACADDR8 -> bytes(type.codec().encode(value));
             default -> ofValue(type, value);
         };
+    }
+
+    private static String folded(PgType citext, Object value) {
+        return citext.codec() instanceof CollatedCodec codec
+                ? folded(codec.plain(), value)
+                : ((TextCodec) citext.codec()).comparable(value);
     }
 
     private long ofValue(PgType type, Object value) {

@@ -167,7 +167,7 @@ public record OperatorClass(
             return new LexemeTokenizer();
         }
         if (name.endsWith("_trgm_ops")) {
-            return new TrigramTokenizer();
+            return new TrigramTokenizer(collator.isAscii());
         }
         if (isInverted && input == Oids.HSTORE) {
             return new HstoreTokenizer();

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /// A token for each trigram of a text: the classes of `pg_trgm`.
-record TrigramTokenizer() implements Tokenizer {
+///
+/// @param isAscii true in a database with LC_CTYPE "C"
+record TrigramTokenizer(boolean isAscii) implements Tokenizer {
 
     /// Similarities are rounded to `real`, so one just below the threshold may pass.
     private static final double ROUNDING = 1 - 1e-6;
@@ -18,20 +20,24 @@ record TrigramTokenizer() implements Tokenizer {
         return new KeyBuilder().int4(1 << 24 | trigram).toByteArray();
     }
 
+    private String words(Object value) {
+        return isAscii ? Trigrams.inAscii((String) value) : (String) value;
+    }
+
     @Override
     public void tokens(Object value, Consumer<byte[]> to) {
-        for (int trigram : Trigrams.of((String) value)) {
+        for (int trigram : Trigrams.of(words(value))) {
             to.accept(token(trigram));
         }
     }
 
     @Override
     public TokenQuery query(String operator, Object operand, ToDoubleFunction<String> settings) {
-        var text = (String) operand;
+        var text = words(operand);
         return switch (operator) {
             case "=" -> all(Trigrams.of(text));
             case "~~", "~~*" -> all(Trigrams.requiredByLike(text));
-            case "~", "~*" -> matching(text, operator.equals("~*"));
+            case "~", "~*" -> matching((String) operand, operator.equals("~*"));
             case "%" -> similar(text, settings.applyAsDouble("pg_trgm.similarity_threshold"));
             case "%>" -> similar(text, settings.applyAsDouble("pg_trgm.word_similarity_threshold"));
             case "%>>" ->
@@ -50,9 +56,9 @@ record TrigramTokenizer() implements Tokenizer {
         return TokenQuery.and(each(trigrams));
     }
 
-    private static TokenQuery matching(String pattern, boolean isAnyCase) {
+    private TokenQuery matching(String pattern, boolean isAnyCase) {
         return TokenQuery.or(
-                Trigrams.requiredByRegex(pattern, isAnyCase).stream()
+                Trigrams.requiredByRegex(pattern, isAnyCase, isAscii).stream()
                         .map(TrigramTokenizer::all)
                         .toList());
     }

@@ -198,10 +198,19 @@ final class PredicateImplication {
             if (value instanceof EnumValue label && other.value instanceof EnumValue otherLabel) {
                 return label.compareTo(otherLabel);
             }
-            var known = type == other.type ? Types.of(type) : null;
+            // Every database folds ASCII alike, so the built-in citext orders such constants.
+            boolean isAscii = isAscii(value) && isAscii(other.value);
+            var known =
+                    type != other.type
+                            ? null
+                            : isAscii ? Types.of(type) : Types.ofAnyDatabase(type);
             return known == null || known.kind() == TypeKind.PSEUDO
                     ? null
                     : known.codec().compare(value, other.value, CollatedOperators.collator(family));
+        }
+
+        private static boolean isAscii(Object value) {
+            return value instanceof String text && text.chars().allMatch(c -> c < 0x80);
         }
 
         private static boolean isInteger(int type) {

@@ -115,7 +115,9 @@ final class TokenMatcher {
     private static boolean supports(Index.Part part, int operator) {
         int plain = CollatedOperators.plain(operator);
         return OperatorClass.of(part.operatorClass()).supports(plain)
-                && CollatedOperators.of(plain, part.collator()) == operator
+                // What matches by the letters of ASCII also has the trigrams of Unicode.
+                && (CollatedOperators.of(plain, part.collator()) == operator
+                        || CollatedOperators.collator(operator).isAscii())
                 // The operators for patterns need the order of code points.
                 && (part.collator().isC() || !BuiltInOperators.get(plain).name().matches("[~^].*"));
     }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.DomainCodec;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Inet;
@@ -70,7 +71,7 @@ public interface KeyEncoder {
             return of(multirange.range(), version);
         }
         if (type.kind() == TypeKind.DOMAIN) {
-            var base = Types.of(type.base());
+            var base = base(type);
             return base == null ? null : find(base, version);
         }
         if (type.oid() == Oids.CITEXT) {
@@ -83,6 +84,14 @@ public interface KeyEncoder {
         return scalar(type.oid());
     }
 
+    /// Returns a domain's base type if that is built in, with the codec that the domain has for it.
+    private static @Nullable PgType base(PgType domain) {
+        var base = Types.of(domain.base());
+        return base != null && domain.codec() instanceof DomainCodec codec
+                ? base.withCodec(codec.base())
+                : base;
+    }
+
     private static boolean isRow(PgType type) {
         return type.kind() == TypeKind.COMPOSITE || type.oid() == Oids.RECORD;
     }
@@ -92,7 +101,7 @@ public interface KeyEncoder {
             return (sink, value) -> CollatedKeys.write(sink, codec.comparable(value), collator);
         }
         if (type.kind() == TypeKind.DOMAIN) {
-            var base = Types.of(type.base());
+            var base = base(type);
             return base == null ? null : find(collator.applyTo(base), version);
         }
         return type.oid() == Oids.JSONB

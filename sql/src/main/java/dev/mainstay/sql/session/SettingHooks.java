@@ -60,8 +60,11 @@ public final class SettingHooks implements SessionSettings.Session {
                                     || !context.settings.get(AsOfSetting.NAME).isEmpty());
             case "transaction_deferrable" -> onOff(context.modes.current().isDeferrable());
             case "seed" -> "unavailable";
-            case "lc_collate", "lc_ctype" ->
-                    context.env.latestCatalog().currentDatabase().locale(name);
+            case "lc_collate" -> context.env.latestCatalog().currentDatabase().collate();
+            case "lc_ctype" -> {
+                var catalog = context.env.latestCatalog();
+                yield catalog.currentDatabase().ctypeInUse(catalog);
+            }
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
             case "primary_conninfo" -> primary();
             case "ha.last_commit_lsn" -> LsnSetting.show(context.commits.committedLsn());

@@ -26,6 +26,7 @@ final class CollationRows {
     }
 
     private static void add(SystemScan request, Collation collation) {
+        var catalog = request.catalog();
         boolean isLibc = collation.provider() == Collation.LIBC;
         request.add(
                 new SystemRowBuilder(11)
@@ -37,7 +38,10 @@ final class CollationRows {
                         .flag(collation.isDeterministic())
                         .int4(collation.encoding())
                         .value(isLibc ? collation.locale() : null)
-                        .value(isLibc ? collation.ctype() : null)
+                        .value(
+                                isLibc
+                                        ? catalog.ctypeIn(catalog.databaseOid(), collation.ctype())
+                                        : null)
                         .value(collation.provider() == Collation.ICU ? collation.locale() : null)
                         .value(collation.version()));
     }

@@ -86,7 +86,7 @@ final class ObjectTables {
                             .oid(1)
                             .oid(1663)
                             .text(database.collate())
-                            .text(database.ctype())
+                            .text(database.ctypeInUse(catalog))
                             .value(database.icuLocale())
                             .value(database.collatorVersion())
                             .value(AclItems.of(grants, catalog)));

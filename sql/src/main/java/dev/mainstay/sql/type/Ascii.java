@@ -36,6 +36,14 @@ public final class Ascii {
         return i;
     }
 
+    public static int toUpper(int c) {
+        return c >= 'a' && c <= 'z' ? c - ('a' - 'A') : c;
+    }
+
+    public static int toLower(int c) {
+        return c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c;
+    }
+
     /// Folds to lower case as for identifiers: letters beyond ASCII stay unchanged.
     public static String lower(String text) {
         int at = 0;

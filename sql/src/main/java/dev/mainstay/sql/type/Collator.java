@@ -16,8 +16,13 @@ import java.util.List;
 public record Collator(
         Kind kind, String locale, boolean isDeterministic, String version, List<Collator> fields) {
 
-    /// Orders by code points.
+    /// Orders by code points, and converts case by Unicode, character by character.
     public static final Collator C = new Collator(Kind.C, "", true, "", List.of());
+
+    /// Orders by code points, and knows the case and the class of ASCII characters only, as
+    /// LC_CTYPE "C" does. Only what depends on LC_CTYPE gets this collator, so all orders by code
+    /// points stay equal to [#C].
+    public static final Collator ASCII = new Collator(Kind.ASCII, "", true, "", List.of());
 
     /// Stands for collations in conflict, and throws 42P22 when it is used.
     public static final Collator INDETERMINATE =
@@ -26,6 +31,7 @@ public record Collator(
     /// The names are part of the disk format.
     public enum Kind {
         C,
+        ASCII,
         /// ICU's order in place of the C library's, with case converted character by character.
         LIBC,
         ICU,
@@ -50,8 +56,13 @@ public record Collator(
                         List.copyOf(fields));
     }
 
+    /// Returns whether texts are ordered by their code points.
     public boolean isC() {
-        return kind == Kind.C;
+        return kind == Kind.C || kind == Kind.ASCII;
+    }
+
+    public boolean isAscii() {
+        return kind == Kind.ASCII;
     }
 
     /// Returns the collator of a row's field. A collator without fields applies to all of them.
@@ -62,7 +73,7 @@ public record Collator(
     /// Returns the same rules in the version of this node's ICU.
     public Collator current() {
         return switch (kind) {
-            case C, INDETERMINATE -> this;
+            case C, ASCII, INDETERMINATE -> this;
             case LIBC, ICU -> of(kind, locale, isDeterministic);
             case ROW -> ofRow(fields.stream().map(Collator::current).toList());
         };
@@ -97,7 +108,7 @@ public record Collator(
         return icu("string hashing").sortKey(text);
     }
 
-    /// Returns whether upper and lower case may differ from those of [#C].
+    /// Returns whether upper and lower case may differ from those of [#C] and [#ASCII].
     public boolean hasOwnCase() {
         return kind == Kind.ICU || kind == Kind.INDETERMINATE || hasDottedI();
     }

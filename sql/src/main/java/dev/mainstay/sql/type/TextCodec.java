@@ -28,7 +28,10 @@ public class TextCodec implements Codec {
                 }
             };
 
-    static final TextCodec CITEXT = new CaseInsensitive();
+    static final TextCodec CITEXT = new CaseInsensitive(false);
+
+    /// `citext` in a database whose default collation knows only ASCII.
+    public static final TextCodec ASCII_CITEXT = new CaseInsensitive(true);
 
     private TextCodec() {}
 
@@ -99,9 +102,15 @@ public class TextCodec implements Codec {
     /// citext: keeps its case, but is compared in lower case. Only its order depends on a collator.
     private static final class CaseInsensitive extends TextCodec {
 
+        private final boolean isAscii;
+
+        CaseInsensitive(boolean isAscii) {
+            this.isAscii = isAscii;
+        }
+
         @Override
         public String comparable(Object value) {
-            return Texts.mapped((String) value, Character::toLowerCase);
+            return Texts.mapped((String) value, isAscii ? Ascii::toLower : Character::toLowerCase);
         }
 
         @Override

@@ -26,6 +26,13 @@ public final class Types {
         return BUILT_IN.get(oid);
     }
 
+    /// Returns a type that is the same in all databases, or null. `citext` and its array type are
+    /// not: only the catalog knows which letters they fold.
+    public static @Nullable PgType ofAnyDatabase(int oid) {
+        var type = of(oid);
+        return type == null || oid == Oids.CITEXT || type.element() == Oids.CITEXT ? null : type;
+    }
+
     /// Returns a type that must exist, as in `Types.get(Oids.INT4)`.
     public static PgType get(int oid) {
         return Objects.requireNonNull(of(oid), () -> "no type " + oid);

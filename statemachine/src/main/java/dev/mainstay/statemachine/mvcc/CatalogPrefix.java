@@ -14,6 +14,7 @@ public final class CatalogPrefix {
     public static final byte DATABASE = 'b';
     public static final byte COLLATION = 'c';
     public static final byte COMMENT = 'd';
+    public static final byte CTYPE_MARK = 'e';
     public static final byte ROUTINE = 'f';
     public static final byte ROLE_KEY = 'g';
     public static final byte TEXT_SEARCH = 'h';

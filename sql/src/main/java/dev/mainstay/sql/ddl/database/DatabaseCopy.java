@@ -2,7 +2,9 @@ package dev.mainstay.sql.ddl.database;
 
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.CtypeMark;
 import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -12,6 +14,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.largeobject.LargeObjectWriter;
 import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -34,8 +37,9 @@ final class DatabaseCopy {
 
     /// Copies the newest state. The statement's own snapshot may be older than the commits of the
     /// sessions that it has waited for.
-    static void run(DdlStatement ddl, int template, int target) {
-        try (var internal = ddl.context.transactions().beginInternal(template, 0)) {
+    static void run(DdlStatement ddl, PgDatabase template, PgDatabase database) {
+        int target = database.oid();
+        try (var internal = ddl.context.transactions().beginInternal(template.oid(), 0)) {
             var reader = internal.transaction();
             reader.beginStatement(true);
             var copy = new DatabaseCopy(ddl, reader);
@@ -45,8 +49,22 @@ final class DatabaseCopy {
                                 "indexes of the source database are being upgraded")
                         .withHint("Try again when the leader has rebuilt them.");
             }
+            if (ddl.allows(Feature.CTYPE)) {
+                copy.chooseCtype(template, database);
+            }
             ddl.editor.fill(target, copy.template.ownObjects().stream().map(copy::of).toList());
             LargeObjectWriter.copyAll(reader, ddl.context.transaction(), target);
+        }
+    }
+
+    /// Lets the new database obey LC_CTYPE, unless it gets objects that were computed otherwise.
+    private void chooseCtype(PgDatabase source, PgDatabase database) {
+        boolean isEmpty = template.isEmptyDatabase();
+        if (!isEmpty) {
+            DatabaseOptions.checkCtype(database.ctype(), source.ctypeInUse(template));
+        }
+        if (isEmpty || template.obeysCtype(source.oid())) {
+            ddl.put(new CtypeMark(database.oid()));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.ObjectStmt.DropdbStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.CtypeMark;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
@@ -56,7 +57,7 @@ public final class DatabaseDdl {
                                         true,
                                         -1,
                                         template.collate(),
-                                        template.ctype(),
+                                        template.ctypeInUse(ddl.view()),
                                         template.icuLocale(),
                                         null))
                         .refreshed();
@@ -67,7 +68,7 @@ public final class DatabaseDdl {
             checkUnused(template, "source database", false);
         }
         ddl.put(database);
-        DatabaseCopy.run(ddl, template.oid(), database.oid());
+        DatabaseCopy.run(ddl, template, database);
     }
 
     private PgDatabase template(String name) {
@@ -215,6 +216,7 @@ public final class DatabaseDdl {
     private static boolean describes(CatalogObject object, PgDatabase database) {
         int oid = database.oid();
         return switch (object) {
+            case CtypeMark mark -> mark.database() == oid;
             case RoleSettings settings -> settings.database() == oid;
             case Comment c -> c.catalog() == BuiltInObjects.CLASS_DATABASE && c.object() == oid;
             case Grants g -> g.catalog() == BuiltInObjects.CLASS_DATABASE && g.object() == oid;

@@ -144,6 +144,20 @@ public final class DatabaseOptions {
                                 + " as in the template database, or use template0 as template.");
     }
 
+    /// Refuses other rules for case than those by which a template's objects were computed.
+    static void checkCtype(String own, String ofTemplate) {
+        if (LibcLocales.isAscii(own) != LibcLocales.isAscii(ofTemplate)
+                || LibcLocales.ctype(own).hasDottedI()
+                        != LibcLocales.ctype(ofTemplate).hasDottedI()) {
+            throw SqlErrors.invalidParameter(
+                            "new LC_CTYPE (%s) is incompatible with the LC_CTYPE of the template database (%s)"
+                                    .formatted(own, ofTemplate))
+                    .withHint(
+                            "Use the same LC_CTYPE as in the template database, or use template0 as"
+                                + " template.");
+        }
+    }
+
     private boolean flag(String name, boolean otherwise) {
         return BooleanOption.isOn(name, text(name, String.valueOf(otherwise)));
     }

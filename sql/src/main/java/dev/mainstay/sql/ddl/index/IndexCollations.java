@@ -36,8 +36,10 @@ public final class IndexCollations {
         }
         var known = OperatorClass.of(operatorClass);
         var name = known.name();
-        if (name.endsWith("_trgm_ops")
-                || (collator.isDeterministic() && !known.sortsByCollation())) {
+        if (name.endsWith("_trgm_ops")) {
+            return catalog.hasAsciiCtype() ? Collator.ASCII : Collator.C;
+        }
+        if (collator.isDeterministic() && !known.sortsByCollation()) {
             return Collator.C;
         }
 

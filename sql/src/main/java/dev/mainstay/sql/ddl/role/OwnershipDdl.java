@@ -252,8 +252,7 @@ public final class OwnershipDdl {
                 case Namespace n when n.owner() == from ->
                         ddl.put(new Namespace(n.oid(), n.name(), to));
                 case PgDatabase d when d.owner() == from -> ddl.put(d.with(d.name(), to));
-                case Extension e when e.owner() == from ->
-                        ddl.put(new Extension(e.oid(), e.name(), e.namespace(), to, e.version()));
+                case Extension e when e.owner() == from -> ddl.put(e.with(e.namespace(), to));
                 case UserOperator o when o.owner() == from -> ddl.put(o.with(o.namespace(), to));
 
                 case Collation c when c.owner() == from ->

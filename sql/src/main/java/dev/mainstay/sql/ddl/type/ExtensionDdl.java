@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl.type;
 
 import dev.mainstay.sql.ast.ObjectStmt.CreateExtensionStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
@@ -55,7 +56,15 @@ public final class ExtensionDdl {
         }
         int namespace = ddl.creationNamespace(schema);
         checkNamesAreFree(available.oid(), namespace);
-        ddl.put(new Extension(available.oid(), name, namespace, ddl.owner(), available.version()));
+        boolean isAscii = CollationCatalog.of(ddl.view()).isDefaultAscii();
+        ddl.put(
+                new Extension(
+                        available.oid(),
+                        name,
+                        namespace,
+                        ddl.owner(),
+                        available.version(),
+                        isAscii));
         ddl.put(
                 new Comment(
                         BuiltInObjects.CLASS_EXTENSION, available.oid(), 0, available.comment()));
@@ -74,7 +83,7 @@ public final class ExtensionDdl {
         }
         checkNamesAreFree(old.oid(), namespace);
         var texts = StoredSqlRewrite.ofUsers(ddl, old.oid());
-        ddl.put(new Extension(old.oid(), name, namespace, old.owner(), old.version()));
+        ddl.put(old.with(namespace, old.owner()));
         texts.finish();
     }
 

@@ -148,7 +148,7 @@ public final class TextSearchDdl {
             }
         }
         var changed = dictionary.with(OptionList.format(options), Map.of());
-        SearchDictionary.of(changed);
+        SearchDictionary.of(changed, false);
         return changed;
     }
 

@@ -35,7 +35,7 @@ final class ArrayComparison implements Evaluator {
         array = compiler.compile(call.array());
         isAll = call.isAll();
         isStrict = ProcedureCatalog.get(compiler.execution.catalog(), call.function()).isStrict();
-        equality = isStrict ? equality(call) : null;
+        equality = isStrict ? equality(call, compiler) : null;
         var operator = BuiltInOperators.get(call.operator());
         var arrayType = compiler.baseType(call.array().type());
         test =
@@ -53,14 +53,15 @@ final class ArrayComparison implements Evaluator {
     }
 
     /// Returns the equality to hash by, for `= ANY` and its negation `<> ALL`; else null.
-    private static @Nullable HashableEquality equality(Expr.ScalarArrayCall call) {
+    private static @Nullable HashableEquality equality(
+            Expr.ScalarArrayCall call, ExpressionCompiler compiler) {
         var operator = BuiltInOperators.get(call.operator());
         var equal = call.isAll() ? BuiltInOperators.of(operator.negator()) : operator;
         if (equal == null || !equal.canHash()) {
             return null;
         }
         try {
-            return HashableEquality.of(equal.oid());
+            return HashableEquality.of(equal.oid(), compiler::type);
         } catch (SqlException _) {
             return null;
         }

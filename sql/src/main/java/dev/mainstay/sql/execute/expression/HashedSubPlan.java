@@ -39,7 +39,7 @@ final class HashedSubPlan implements Evaluator {
         for (int i = 0; i < count; i++) {
             keys[i] = compiler.compile(pairs.get(i).value());
             columns[i] = compiler.compileTest(subqueryRow, pairs.get(i).column());
-            equalities[i] = pairs.get(i).equality();
+            equalities[i] = HashableEquality.of(pairs.get(i).operator(), compiler::type);
         }
         long limit = WORK_FACTOR * compiler.execution.memory().work();
         table = new KeySet(equalities, limit);
@@ -49,7 +49,7 @@ final class HashedSubPlan implements Evaluator {
     }
 
     /// `value = column`, where `column` is a column of the subquery or a cast of one.
-    private record Pair(Expr value, Expr column, HashableEquality equality) {}
+    private record Pair(Expr value, Expr column, int operator) {}
 
     static Evaluator compile(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         var pairs = new ArrayList<Pair>();
@@ -76,7 +76,7 @@ final class HashedSubPlan implements Evaluator {
                             new Pair(
                                     call.arguments().get(0),
                                     call.arguments().get(1),
-                                    HashableEquality.of(call.operator())));
+                                    call.operator()));
             case null, default -> false;
         };
     }

@@ -49,7 +49,7 @@ final class GroupShape {
         equalities = new @Nullable HashableEquality[keys.length];
         for (int i = 0; i < keys.length; i++) {
             int operator = plan.equalities().get(i);
-            equalities[i] = operator == 0 ? null : HashableEquality.of(operator);
+            equalities[i] = operator == 0 ? null : HashableEquality.of(operator, execution::type);
         }
         sets =
                 plan.sets().isEmpty()

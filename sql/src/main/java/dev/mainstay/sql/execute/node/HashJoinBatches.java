@@ -60,7 +60,7 @@ final class HashJoinBatches {
         var kind = join.kind();
         keepsLeft = kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;
         keepsRight = OuterLoopRows.isFor(kind);
-        var equalities = HashableEquality.of(join.equalities());
+        var equalities = HashableEquality.of(join.equalities(), execution::type);
         keys = new KeyTable(equalities);
         table = shared == null ? new JoinTable(keys) : shared;
         nullKeys = new KeyTable(equalities);

@@ -32,7 +32,10 @@ final class RecursiveRows implements Rows {
         table = WorkTable.of(union.id(), execution);
         first = execution.open(union.first());
         next = execution.open(union.next());
-        seen = union.isAll() ? null : new KeyTable(HashableEquality.of(union.equalities()));
+        seen =
+                union.isAll()
+                        ? null
+                        : new KeyTable(HashableEquality.of(union.equalities(), execution::type));
         found = new RowStore(execution.memory().work());
     }
 

@@ -45,7 +45,7 @@ final class SetOpRows implements Rows {
         width = operation.width();
         left = execution.open(operation.left());
         right = execution.open(operation.right());
-        table = new KeyTable(HashableEquality.of(operation.equalities()));
+        table = new KeyTable(HashableEquality.of(operation.equalities(), execution::type));
     }
 
     @Override

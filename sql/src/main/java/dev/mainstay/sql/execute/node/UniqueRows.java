@@ -19,7 +19,7 @@ final class UniqueRows implements Rows {
         this.execution = execution;
         input = execution.open(unique.input());
         columns = unique.columns();
-        equalities = HashableEquality.of(unique.equalities());
+        equalities = HashableEquality.of(unique.equalities(), execution::type);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.catalog.AggregateDefinition.Implementation;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
@@ -96,12 +97,19 @@ final class UserAggregate implements Aggregate {
     }
 
     private static @Nullable Support support(int function, CallSite plain, CallSite call) {
-        var site =
-                plain.withCollation(call.collation(), call.collator())
-                        .withCheckedRole(call.checkedRole());
-        return function == 0
-                ? null
-                : new Support(ProcedureCatalog.get(site.env().catalog(), function), site);
+        if (function == 0) {
+            return null;
+        }
+        var catalog = plain.env().catalog();
+        var procedure = ProcedureCatalog.get(catalog, function);
+        var collator =
+                CollatedFunctions.usesCtype(procedure)
+                        ? CollationCatalog.of(catalog).ctype(call.collation())
+                        : call.collator();
+        return new Support(
+                procedure,
+                plain.withCollation(call.collation(), collator)
+                        .withCheckedRole(call.checkedRole()));
     }
 
     /// Refuses a window over an aggregate that declares that its final function changes the state.

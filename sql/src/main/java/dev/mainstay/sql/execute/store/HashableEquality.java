@@ -7,10 +7,10 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
-import dev.mainstay.sql.type.Types;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// An equality operator with a matching hash function, even if its two sides have different types.
@@ -22,15 +22,15 @@ public interface HashableEquality {
     int hash(Object value);
 
     /// @param operator the oid of a hashable `=`
-    static HashableEquality of(int operator) {
+    static HashableEquality of(int operator, IntFunction<PgType> typeOf) {
         var found = BuiltInOperators.get(operator);
         int left = found.left();
         int right = found.right();
         if (!CollatedOperators.isDeterministic(operator)) {
-            return new OfType(CollatedOperators.collator(operator).applyTo(Types.get(left)));
+            return new OfType(CollatedOperators.collator(operator).applyTo(typeOf.apply(left)));
         }
         if (left == right) {
-            return ofType(left);
+            return ofType(left, typeOf);
         }
         if (Oids.isInteger(left) && Oids.isInteger(right)) {
             return INTEGER;
@@ -44,10 +44,10 @@ public interface HashableEquality {
         throw SqlException.unsupported("hashing by operator " + found.name());
     }
 
-    static HashableEquality[] of(List<Integer> operators) {
+    static HashableEquality[] of(List<Integer> operators, IntFunction<PgType> typeOf) {
         var found = new HashableEquality[operators.size()];
         for (int i = 0; i < found.length; i++) {
-            found[i] = of(operators.get(i));
+            found[i] = of(operators.get(i), typeOf);
         }
         return found;
     }
@@ -60,7 +60,7 @@ public interface HashableEquality {
         return equality.isEqual(a, b);
     }
 
-    private static HashableEquality ofType(int type) {
+    private static HashableEquality ofType(int type, IntFunction<PgType> typeOf) {
         if (type == Oids.BYTEA) {
             return BINARY;
         }
@@ -72,7 +72,7 @@ public interface HashableEquality {
             case Oids.FLOAT4, Oids.FLOAT8 -> FLOAT;
             case Oids.ANYRANGE, Oids.ANYMULTIRANGE -> new RangeEquality();
             case Oids.TID -> new TidEquality();
-            default -> new OfType(Types.get(type));
+            default -> new OfType(typeOf.apply(type));
         };
     }
 

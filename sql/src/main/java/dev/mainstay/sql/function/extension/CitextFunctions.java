@@ -7,12 +7,13 @@ import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The overloads of the extension `citext` that search in a text. Each calls the function for
-/// `text` so that it ignores case. The type's comparisons are among those of the other texts.
+/// The comparisons of the extension `citext`, and its overloads that search in a text. Each
+/// overload calls the function for `text` so that it ignores case.
 public final class CitextFunctions {
 
     private static final Pattern SPECIAL = Pattern.compile("[^a-zA-Z_0-9]");
@@ -20,6 +21,7 @@ public final class CitextFunctions {
     private CitextFunctions() {}
 
     public static void register(Builtins builtins) {
+        registerComparisons(builtins);
         for (var row : Seed.ofExtensions("pg_proc").rows()) {
             var function = BuiltInProcedures.get(row.oid("oid"));
             if (function.source().startsWith("#")
@@ -27,6 +29,27 @@ public final class CitextFunctions {
                 register(builtins, function.source(), function.name());
             }
         }
+    }
+
+    private static void registerComparisons(Builtins builtins) {
+        for (var prefix : List.of("citext_", "citext_pattern_")) {
+            builtins.two(prefix + "lt", (call, a, b) -> compare(call, a, b) < 0)
+                    .two(prefix + "le", (call, a, b) -> compare(call, a, b) <= 0)
+                    .two(prefix + "gt", (call, a, b) -> compare(call, a, b) > 0)
+                    .two(prefix + "ge", (call, a, b) -> compare(call, a, b) >= 0)
+                    .two(prefix + "cmp", (call, a, b) -> Integer.signum(compare(call, a, b)));
+        }
+        builtins.two("citext_eq", (call, a, b) -> compare(call, a, b) == 0)
+                .two("citext_ne", (call, a, b) -> compare(call, a, b) != 0)
+                .two("citext_larger", (call, a, b) -> compare(call, a, b) > 0 ? a : b)
+                .two("citext_smaller", (call, a, b) -> compare(call, a, b) < 0 ? a : b);
+    }
+
+    /// Compares by the argument's codec, which knows the letters that the database folds.
+    private static int compare(CallSite call, @Nullable Object a, @Nullable Object b) {
+        return call.argumentType(0)
+                .codec()
+                .compare(StrictArguments.text(a), StrictArguments.text(b));
     }
 
     private static void register(Builtins builtins, String key, String name) {

@@ -25,7 +25,7 @@ public final class TrigramFunctions {
     private TrigramFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.one("show_trgm", (_, a) -> show(text(a)))
+        builtins.one("show_trgm", (call, a) -> show(words(call, a)))
                 .zero("show_limit", call -> (float) threshold(call, THRESHOLD))
                 .one(
                         "set_limit",
@@ -37,32 +37,45 @@ public final class TrigramFunctions {
                                                         call.format(
                                                                 Types.get(Oids.FLOAT4), float4(a)),
                                                         false)))
-                .two("similarity", (_, a, b) -> similarity(text(a), text(b)))
-                .two("similarity_dist", (_, a, b) -> 1 - similarity(text(a), text(b)))
+                .two("similarity", (call, a, b) -> similarity(words(call, a), words(call, b)))
+                .two(
+                        "similarity_dist",
+                        (call, a, b) -> 1 - similarity(words(call, a), words(call, b)))
                 .two(
                         "similarity_op",
-                        (call, a, b) -> similarity(text(a), text(b)) >= threshold(call, THRESHOLD));
+                        (call, a, b) ->
+                                similarity(words(call, a), words(call, b))
+                                        >= threshold(call, THRESHOLD));
         registerWords(builtins, "word_similarity", false);
         registerWords(builtins, "strict_word_similarity", true);
     }
 
     private static void registerWords(Builtins builtins, String name, boolean isStrict) {
         var setting = "pg_trgm." + name + "_threshold";
-        builtins.two(name, (_, a, b) -> wordSimilarity(text(a), text(b), isStrict))
+        builtins.two(name, (call, a, b) -> wordSimilarity(words(call, a), words(call, b), isStrict))
                 .two(
                         name + "_op",
                         (call, a, b) ->
-                                wordSimilarity(text(a), text(b), isStrict)
+                                wordSimilarity(words(call, a), words(call, b), isStrict)
                                         >= threshold(call, setting))
                 .two(
                         name + "_commutator_op",
                         (call, a, b) ->
-                                wordSimilarity(text(b), text(a), isStrict)
+                                wordSimilarity(words(call, b), words(call, a), isStrict)
                                         >= threshold(call, setting))
-                .two(name + "_dist_op", (_, a, b) -> 1 - wordSimilarity(text(a), text(b), isStrict))
+                .two(
+                        name + "_dist_op",
+                        (call, a, b) ->
+                                1 - wordSimilarity(words(call, a), words(call, b), isStrict))
                 .two(
                         name + "_dist_commutator_op",
-                        (_, a, b) -> 1 - wordSimilarity(text(b), text(a), isStrict));
+                        (call, a, b) ->
+                                1 - wordSimilarity(words(call, b), words(call, a), isStrict));
+    }
+
+    private static String words(CallSite call, @Nullable Object argument) {
+        var text = text(argument);
+        return call.env().catalog().hasAsciiCtype() ? Trigrams.inAscii(text) : text;
     }
 
     private static double threshold(CallSite call, String setting) {

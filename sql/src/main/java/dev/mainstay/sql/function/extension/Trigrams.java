@@ -5,6 +5,7 @@ import dev.mainstay.sql.function.regex.RequiredTexts;
 import dev.mainstay.sql.function.search.WordCharacters;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.LegacyCrc;
+import dev.mainstay.sql.type.Texts;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,6 +19,11 @@ import java.util.List;
 public final class Trigrams {
 
     private Trigrams() {}
+
+    /// Returns a text or a pattern as LC_CTYPE "C" sees it: a character outside ASCII ends a word.
+    public static String inAscii(String text) {
+        return Texts.mapped(text, c -> c < 0x80 ? c : ' ');
+    }
 
     /// Returns the distinct trigrams of a text, in ascending order.
     public static int[] of(String text) {
@@ -40,8 +46,9 @@ public final class Trigrams {
 
     /// Returns sets of trigrams. A text that matches the regular expression has all trigrams of at
     /// least one set, so an empty set means that any text may match.
-    public static List<int[]> requiredByRegex(String pattern, boolean isAnyCase) {
+    public static List<int[]> requiredByRegex(String pattern, boolean isAnyCase, boolean isAscii) {
         return RequiredTexts.of(pattern, isAnyCase ? "i" : "").stream()
+                .map(text -> isAscii ? inAscii(text) : text)
                 .map(text -> of(RequiredTexts.GAP + text + RequiredTexts.GAP))
                 .toList();
     }

@@ -198,7 +198,7 @@ final class Automaton {
                     }
                 }
                 case NfaProgram.Step.At place ->
-                        next = place.edge().isAt(left, right) ? place.next() : -1;
+                        next = place.anchor().isAt(left, right) ? place.next() : -1;
                 case NfaProgram.Step.Lookaround look ->
                         next = isThere(look, text, at) ? look.next() : -1;
                 case NfaProgram.Step.Fork fork -> {

@@ -34,7 +34,7 @@ final class BracketParser {
             isFirst = false;
         }
         at++;
-        var found = options.isAnyCase() ? set.inAnyCase() : set;
+        var found = options.isAnyCase() ? set.inAnyCase(options.isAscii()) : set;
         if (!isNegative) {
             return found;
         }
@@ -88,7 +88,9 @@ final class BracketParser {
         if (skip("[:")) {
             var name = name(":]");
             boolean isCase = name.equals("upper") || name.equals("lower");
-            var found = CharClass.named(isCase && options.isAnyCase() ? "alpha" : name);
+            var found =
+                    CharClass.named(
+                            isCase && options.isAnyCase() ? "alpha" : name, options.isAscii());
             if (found == null) {
                 throw RegexErrors.characterClass();
             }
@@ -98,7 +100,7 @@ final class BracketParser {
             return CharSet.of(element(name("=]")));
         }
         if (options.dialect() == 'a' && sees("\\") && at + 1 < pattern.length()) {
-            var found = RegexEscapes.set(pattern.charAt(at + 1));
+            var found = RegexEscapes.set(pattern.charAt(at + 1), options.isAscii());
             at += found == null ? 0 : 2;
             return found;
         }

@@ -30,7 +30,14 @@ final class CharClass {
                 : c > ' ' && c < 0x7F;
     }
 
-    static @Nullable CharSet named(String name) {
+    /// Returns a class, or null if there is none of this name. As in PostgreSQL, `cntrl` is the
+    /// same in all locales.
+    static @Nullable CharSet named(String name, boolean isAscii) {
+        var found = named(name);
+        return found != null && isAscii && !name.equals("cntrl") ? found.inAscii() : found;
+    }
+
+    private static @Nullable CharSet named(String name) {
         return switch (name) {
             case "alpha" -> CharSet.of(Character::isLetter);
             case "alnum" -> CharSet.of(c -> c != '_' && isWord(c));

@@ -38,7 +38,10 @@ final class CharSet {
     }
 
     /// Returns the set of a character in upper and lower case.
-    static CharSet ofAnyCase(int character) {
+    static CharSet ofAnyCase(int character, boolean isAscii) {
+        if (isAscii && character >= ASCII) {
+            return of(character);
+        }
         int lower = Character.toLowerCase(character);
         int upper = Character.toUpperCase(character);
         var set = of(c -> c == character || c == lower || c == upper);
@@ -74,10 +77,16 @@ final class CharSet {
     }
 
     /// Returns a case-insensitive version of this set.
-    CharSet inAnyCase() {
+    CharSet inAnyCase(boolean isAscii) {
         return of(c ->
                 contains(c)
-                        || contains(Character.toLowerCase(c))
-                        || contains(Character.toUpperCase(c)));
+                        || ((c < ASCII || !isAscii)
+                                && (contains(Character.toLowerCase(c))
+                                        || contains(Character.toUpperCase(c)))));
+    }
+
+    /// Returns the characters of this set that are in ASCII.
+    CharSet inAscii() {
+        return new CharSet(low, high, _ -> false);
     }
 }

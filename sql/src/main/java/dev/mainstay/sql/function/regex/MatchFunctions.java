@@ -6,6 +6,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
@@ -24,14 +25,14 @@ final class MatchFunctions {
     private MatchFunctions() {}
 
     static void register(Builtins builtins) {
-        builtins.two("regexp_match_no_flags", (_, a, b) -> match(text(a), text(b), ""))
-                .many("regexp_match", (_, a) -> match(text(a[0]), text(a[1]), text(a[2])))
+        builtins.two("regexp_match_no_flags", (call, a, b) -> match(call, text(a), text(b), ""))
+                .many("regexp_match", (call, a) -> match(call, text(a[0]), text(a[1]), text(a[2])))
                 .rows(
                         "regexp_matches_no_flags",
-                        (_, a) -> all(text(a[0]), text(a[1]), "").iterator())
+                        (call, a) -> all(call, text(a[0]), text(a[1]), "").iterator())
                 .rows(
                         "regexp_matches",
-                        (_, a) -> all(text(a[0]), text(a[1]), text(a[2])).iterator());
+                        (call, a) -> all(call, text(a[0]), text(a[1]), text(a[2])).iterator());
         registerSplits(builtins);
         registerPlaces(builtins);
     }
@@ -40,7 +41,8 @@ final class MatchFunctions {
         return PgArray.of(Types.get(Oids.TEXT), texts.toArray());
     }
 
-    private static @Nullable PgArray match(String source, String pattern, String flags) {
+    private static @Nullable PgArray match(
+            CallSite call, String source, String pattern, String flags) {
         try {
             RegexFunctions.optionsWithoutGlobal(flags, "regexp_match");
         } catch (SqlException e) {
@@ -48,15 +50,16 @@ final class MatchFunctions {
                     ? e.withHint("Use the regexp_matches function instead.")
                     : e;
         }
-        var found = all(source, pattern, flags);
+        var found = all(call, source, pattern, flags);
         return found.isEmpty() ? null : (PgArray) found.getFirst();
     }
 
     /// Returns the groups of the first match, or of every match with the flag `g`. A pattern
     /// without groups yields the whole match.
-    private static List<@Nullable Object> all(String source, String pattern, String flags) {
+    private static List<@Nullable Object> all(
+            CallSite call, String source, String pattern, String flags) {
         var options = RegexOptions.of(flags);
-        var regex = Regex.of(pattern, options);
+        var regex = Regex.of(call, pattern, options);
         var text = new CodePoints(source);
         var matches = regex.in(text);
         var found = new CheckedList<@Nullable Object>();
@@ -79,27 +82,32 @@ final class MatchFunctions {
     private static void registerSplits(Builtins builtins) {
         builtins.two(
                         "regexp_split_to_array_no_flags",
-                        (_, a, b) -> array(split(text(a), text(b), RegexOptions.DEFAULT)))
-                .many("regexp_split_to_array", (_, a) -> array(split(a, "regexp_split_to_array")))
+                        (call, a, b) -> array(split(call, text(a), text(b), RegexOptions.DEFAULT)))
+                .many(
+                        "regexp_split_to_array",
+                        (call, a) -> array(split(call, a, "regexp_split_to_array")))
                 .rows(
                         "regexp_split_to_table_no_flags",
-                        (_, a) -> split(text(a[0]), text(a[1]), RegexOptions.DEFAULT).iterator())
+                        (call, a) ->
+                                split(call, text(a[0]), text(a[1]), RegexOptions.DEFAULT)
+                                        .iterator())
                 .rows(
                         "regexp_split_to_table",
-                        (_, a) -> split(a, "regexp_split_to_table").iterator());
+                        (call, a) -> split(call, a, "regexp_split_to_table").iterator());
     }
 
-    private static List<@Nullable Object> split(@Nullable Object[] arguments, String function) {
+    private static List<@Nullable Object> split(
+            CallSite call, @Nullable Object[] arguments, String function) {
         var options = RegexFunctions.optionsWithoutGlobal(text(arguments[2]), function);
-        return split(text(arguments[0]), text(arguments[1]), options);
+        return split(call, text(arguments[0]), text(arguments[1]), options);
     }
 
     /// Splits a text at the matches. Empty matches at either end or directly after another match
     /// are ignored.
     private static List<@Nullable Object> split(
-            String source, String pattern, RegexOptions options) {
+            CallSite call, String source, String pattern, RegexOptions options) {
         var text = new CodePoints(source);
-        var matches = Regex.of(pattern, options).in(text);
+        var matches = Regex.of(call, pattern, options).in(text);
         var parts = new CheckedList<@Nullable Object>();
         int start = 0;
         int lastEnd = 0;
@@ -126,8 +134,9 @@ final class MatchFunctions {
                 }) {
             builtins.many(
                     "regexp_instr" + suffix,
-                    (_, a) ->
+                    (call, a) ->
                             place(
+                                    call,
                                     text(a[0]),
                                     text(a[1]),
                                     new Options(
@@ -139,8 +148,9 @@ final class MatchFunctions {
             if (!suffix.equals("_no_endoption")) {
                 builtins.many(
                         "regexp_substr" + suffix,
-                        (_, a) ->
+                        (call, a) ->
                                 part(
+                                        call,
                                         text(a[0]),
                                         text(a[1]),
                                         new Options(
@@ -153,17 +163,18 @@ final class MatchFunctions {
         }
     }
 
-    private static int place(String source, String pattern, Options wanted) {
+    private static int place(CallSite call, String source, String pattern, Options wanted) {
         check(wanted);
-        int[] offsets = find(new CodePoints(source), pattern, wanted, "regexp_instr");
+        int[] offsets = find(call, new CodePoints(source), pattern, wanted, "regexp_instr");
         int at = 2 * group(wanted, offsets) + wanted.endOption;
         return offsets == null || at >= offsets.length || offsets[at] < 0 ? 0 : offsets[at] + 1;
     }
 
-    private static @Nullable String part(String source, String pattern, Options wanted) {
+    private static @Nullable String part(
+            CallSite call, String source, String pattern, Options wanted) {
         check(wanted);
         var text = new CodePoints(source);
-        int[] offsets = find(text, pattern, wanted, "regexp_substr");
+        int[] offsets = find(call, text, pattern, wanted, "regexp_substr");
         int at = 2 * group(wanted, offsets);
         return offsets == null || at >= offsets.length || offsets[at] < 0
                 ? null
@@ -186,9 +197,9 @@ final class MatchFunctions {
     }
 
     private static int @Nullable [] find(
-            CodePoints text, String pattern, Options wanted, String function) {
+            CallSite call, CodePoints text, String pattern, Options wanted, String function) {
         var options = RegexFunctions.optionsWithoutGlobal(wanted.flags, function);
-        var matches = Regex.of(pattern, options).in(text);
+        var matches = Regex.of(call, pattern, options).in(text);
         int count = 0;
         for (int from = wanted.start - 1; from <= text.length() && matches.find(from); ) {
             if (++count == wanted.number) {

@@ -18,7 +18,7 @@ final class NfaProgram {
 
         record Fork(int first, int second) implements Step {}
 
-        record At(RegexNode.Edge edge, int next) implements Step {}
+        record At(RegexNode.Anchor anchor, int next) implements Step {}
 
         /// A lookahead or lookbehind: continues depending on whether its own automaton matches
         /// here.
@@ -90,7 +90,7 @@ final class NfaProgram {
             case RegexNode.Repeat repeat -> add(repeat, next);
             case RegexNode.Group group -> add(group.part(), next);
             case RegexNode.BackReference reference -> addAgain(reference, next);
-            case RegexNode.Anchor(var edge) -> ignoresAnchors ? next : add(new Step.At(edge, next));
+            case RegexNode.Anchor anchor -> ignoresAnchors ? next : add(new Step.At(anchor, next));
             case RegexNode.Lookaround look -> ignoresAnchors ? next : add(look, next);
         };
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.memory.BoundedCache;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +20,7 @@ public final class Regex {
     private record Key(String pattern, RegexOptions options) {}
 
     private final RegexNode re;
-    private final boolean isAnyCase;
+    private final RegexOptions options;
     private final int groupCount;
     private final boolean hasReferences;
 
@@ -37,13 +38,18 @@ public final class Regex {
     private Regex(String pattern, RegexOptions options) {
         var parser = new RegexParser(pattern, options);
         re = parser.parse();
-        isAnyCase = parser.options().isAnyCase();
+        this.options = parser.options();
         groupCount = parser.groupCount();
         hasReferences = SubExpressionBuilder.hasReferences(re);
         var forward = new NfaProgram(re, false);
         search = new Automaton(forward, true);
         ends = new Automaton(forward, false);
         starts = new Automaton(new NfaProgram(re, true), true);
+    }
+
+    /// Returns the regular expression under the collation of a call.
+    static Regex of(CallSite call, String pattern, RegexOptions options) {
+        return of(pattern, options.withAscii(call.isAscii()));
     }
 
     static Regex of(String pattern, RegexOptions options) {
@@ -69,8 +75,8 @@ public final class Regex {
 
     /// Returns a predicate that tests a text for a match. `flags` are the letters that
     /// `regexp_match` takes.
-    public static Predicate<String> finder(String pattern, String flags) {
-        return of(pattern, RegexOptions.of(flags))::matches;
+    public static Predicate<String> finder(String pattern, String flags, boolean isAscii) {
+        return of(pattern, RegexOptions.of(flags).withAscii(isAscii))::matches;
     }
 
     int groupCount() {
@@ -87,7 +93,7 @@ public final class Regex {
     private SubExpression piece() {
         var known = piece;
         if (known == null) {
-            known = new SubExpressionBuilder(isAnyCase).build(re);
+            known = new SubExpressionBuilder(options).build(re);
             piece = known;
         }
         return known;

@@ -19,16 +19,19 @@ final class RegexEscapes {
         return at;
     }
 
-    static @Nullable CharSet set(char c) {
-        return switch (c) {
-            case 'd' -> CharClass.DIGIT;
-            case 's' -> CharClass.SPACE;
-            case 'w' -> CharClass.WORD;
-            case 'D' -> CharClass.DIGIT.not();
-            case 'S' -> CharClass.SPACE.not();
-            case 'W' -> CharClass.WORD.not();
-            default -> null;
-        };
+    static @Nullable CharSet set(char c, boolean isAscii) {
+        var set =
+                switch (c) {
+                    case 'd', 'D' -> CharClass.DIGIT;
+                    case 's', 'S' -> CharClass.SPACE;
+                    case 'w', 'W' -> CharClass.WORD;
+                    default -> null;
+                };
+        if (set == null) {
+            return null;
+        }
+        var known = isAscii ? set.inAscii() : set;
+        return Character.isUpperCase(c) ? known.not() : known;
     }
 
     static @Nullable Edge edge(char c) {

@@ -5,6 +5,7 @@ import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Ascii;
 import org.jspecify.annotations.Nullable;
 
@@ -18,34 +19,48 @@ public final class RegexFunctions {
 
     public static void register(Builtins builtins) {
         for (var type : new String[] {"text", "name"}) {
-            builtins.two(type + "regexeq", (_, a, b) -> matches(a, b, RegexOptions.DEFAULT))
-                    .two(type + "regexne", (_, a, b) -> !matches(a, b, RegexOptions.DEFAULT))
-                    .two(type + "icregexeq", (_, a, b) -> matches(a, b, ANY_CASE))
-                    .two(type + "icregexne", (_, a, b) -> !matches(a, b, ANY_CASE));
+            builtins.two(
+                            type + "regexeq",
+                            (call, a, b) -> matches(call, a, b, RegexOptions.DEFAULT))
+                    .two(
+                            type + "regexne",
+                            (call, a, b) -> !matches(call, a, b, RegexOptions.DEFAULT))
+                    .two(type + "icregexeq", (call, a, b) -> matches(call, a, b, ANY_CASE))
+                    .two(type + "icregexne", (call, a, b) -> !matches(call, a, b, ANY_CASE));
         }
         builtins.one("similar_to_escape_1", (_, a) -> SimilarTo.translate(text(a), null))
                 .two("similar_to_escape_2", (_, a, b) -> SimilarTo.translate(text(a), text(b)))
                 .two(
                         "similar_escape",
                         (_, a, b) -> a == null ? null : SimilarTo.translate(text(a), (String) b))
-                .two("textregexsubstr", (_, a, b) -> substring(text(a), text(b)))
+                .two(
+                        "textregexsubstr",
+                        (call, a, b) ->
+                                substring(text(a), Regex.of(call, text(b), RegexOptions.DEFAULT)))
                 .many(
                         "#2074",
-                        (_, a) ->
-                                substring(text(a[0]), SimilarTo.translate(text(a[1]), text(a[2]))));
+                        (call, a) -> substring(text(a[0]), similar(call, text(a[1]), text(a[2]))));
         registerReplace(builtins);
         registerCounts(builtins);
         MatchFunctions.register(builtins);
     }
 
     private static boolean matches(
-            @Nullable Object text, @Nullable Object pattern, RegexOptions how) {
-        return Regex.of(text(pattern), how).matches(text(text));
+            CallSite call, @Nullable Object text, @Nullable Object pattern, RegexOptions how) {
+        return Regex.of(call, text(pattern), how).matches(text(text));
+    }
+
+    /// Compiles the pattern of `substring(… SIMILAR …)`, which in PostgreSQL always has the default
+    /// collation.
+    private static Regex similar(CallSite call, String pattern, String escape) {
+
+        return Regex.of(
+                SimilarTo.translate(pattern, escape),
+                RegexOptions.DEFAULT.withAscii(call.isDefaultAscii()));
     }
 
     /// Returns the text of the first group, or the whole match if the pattern has no groups.
-    private static @Nullable String substring(String source, String pattern) {
-        var regex = Regex.of(pattern, RegexOptions.DEFAULT);
+    private static @Nullable String substring(String source, Regex regex) {
         var matches = regex.in(new CodePoints(source));
         return matches.find(0)
                 ? matches.group(matches.offsets(), Math.min(regex.groupCount(), 1))
@@ -53,22 +68,30 @@ public final class RegexFunctions {
     }
 
     private static void registerReplace(Builtins builtins) {
-        builtins.many("textregexreplace_noopt", (_, a) -> replace(a, RegexOptions.DEFAULT, 1, 1))
+        builtins.many(
+                        "textregexreplace_noopt",
+                        (call, a) -> replace(call, a, RegexOptions.DEFAULT, 1, 1))
                 .many(
                         "textregexreplace",
-                        (_, a) -> {
+                        (call, a) -> {
                             var options = replaceOptions(text(a[3]));
-                            return replace(a, options, 1, options.isGlobal() ? 0 : 1);
+                            return replace(call, a, options, 1, options.isGlobal() ? 0 : 1);
                         })
                 .many(
                         "textregexreplace_extended",
-                        (_, a) -> replace(a, RegexOptions.of(text(a[5])), int4(a[3]), int4(a[4])))
+                        (call, a) ->
+                                replace(
+                                        call,
+                                        a,
+                                        RegexOptions.of(text(a[5])),
+                                        int4(a[3]),
+                                        int4(a[4])))
                 .many(
                         "textregexreplace_extended_no_flags",
-                        (_, a) -> replace(a, RegexOptions.DEFAULT, int4(a[3]), int4(a[4])))
+                        (call, a) -> replace(call, a, RegexOptions.DEFAULT, int4(a[3]), int4(a[4])))
                 .many(
                         "textregexreplace_extended_no_n",
-                        (_, a) -> replace(a, RegexOptions.DEFAULT, int4(a[3]), 1));
+                        (call, a) -> replace(call, a, RegexOptions.DEFAULT, int4(a[3]), 1));
     }
 
     private static RegexOptions replaceOptions(String flags) {
@@ -82,10 +105,14 @@ public final class RegexFunctions {
     }
 
     private static String replace(
-            @Nullable Object[] arguments, RegexOptions options, int start, int which) {
+            CallSite call,
+            @Nullable Object[] arguments,
+            RegexOptions options,
+            int start,
+            int which) {
         checkStart(start);
         check(which, 0, "n");
-        var regex = Regex.of(text(arguments[1]), options);
+        var regex = Regex.of(call, text(arguments[1]), options);
         return RegexReplacement.replace(
                 text(arguments[0]), regex, text(arguments[2]), start - 1, which);
     }
@@ -111,28 +138,32 @@ public final class RegexFunctions {
     }
 
     private static void registerCounts(Builtins builtins) {
-        builtins.two("regexp_like_no_flags", (_, a, b) -> matches(a, b, RegexOptions.DEFAULT))
+        builtins.two(
+                        "regexp_like_no_flags",
+                        (call, a, b) -> matches(call, a, b, RegexOptions.DEFAULT))
                 .many(
                         "regexp_like",
-                        (_, a) ->
+                        (call, a) ->
                                 matches(
+                                        call,
                                         a[0],
                                         a[1],
                                         optionsWithoutGlobal(text(a[2]), "regexp_like")))
-                .two("regexp_count_no_start", (_, a, b) -> count(text(a), text(b), 1, ""))
+                .two("regexp_count_no_start", (call, a, b) -> count(call, text(a), text(b), 1, ""))
                 .many(
                         "regexp_count_no_flags",
-                        (_, a) -> count(text(a[0]), text(a[1]), int4(a[2]), ""))
+                        (call, a) -> count(call, text(a[0]), text(a[1]), int4(a[2]), ""))
                 .many(
                         "regexp_count",
-                        (_, a) -> count(text(a[0]), text(a[1]), int4(a[2]), text(a[3])));
+                        (call, a) -> count(call, text(a[0]), text(a[1]), int4(a[2]), text(a[3])));
     }
 
-    private static int count(String source, String pattern, int start, String flags) {
+    private static int count(
+            CallSite call, String source, String pattern, int start, String flags) {
         checkStart(start);
         var options = optionsWithoutGlobal(flags, "regexp_count");
         var text = new CodePoints(source);
-        var matches = Regex.of(pattern, options).in(text);
+        var matches = Regex.of(call, pattern, options).in(text);
         int count = 0;
         for (int from = start - 1; from <= text.length() && matches.find(from); count++) {
             from = matches.end() + (matches.start() == matches.end() ? 1 : 0);

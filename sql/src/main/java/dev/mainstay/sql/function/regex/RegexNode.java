@@ -33,7 +33,11 @@ sealed interface RegexNode {
     record BackReference(int number, RegexNode part) implements RegexNode {}
 
     /// A zero-width assertion about the position between two characters.
-    record Anchor(Edge edge) implements RegexNode {}
+    record Anchor(Edge edge, boolean isAscii) implements RegexNode {
+        boolean isAt(Side left, Side right) {
+            return edge.isAt(left, right, isAscii);
+        }
+    }
 
     /// A lookahead such as `(?=…)` or a lookbehind, positive or negative.
     record Lookaround(RegexNode part, boolean isBehind, boolean isNegative) implements RegexNode {}
@@ -51,9 +55,9 @@ sealed interface RegexNode {
         NO_WORD_EDGE;
 
         /// Returns true if the assertion holds between characters of these two kinds.
-        boolean isAt(Side left, Side right) {
-            boolean isWordLeft = left == Side.WORD;
-            boolean isWordRight = right == Side.WORD;
+        boolean isAt(Side left, Side right, boolean isAscii) {
+            boolean isWordLeft = left.isWord(isAscii);
+            boolean isWordRight = right.isWord(isAscii);
             return switch (this) {
                 case TEXT_START -> left == Side.NOTHING;
                 case TEXT_END -> right == Side.NOTHING;
@@ -71,11 +75,19 @@ sealed interface RegexNode {
     enum Side {
         NOTHING,
         NEWLINE,
-        WORD,
+        ASCII_WORD,
+        OTHER_WORD,
         OTHER;
 
         static Side of(int c) {
-            return c == '\n' ? NEWLINE : CharClass.isWord(c) ? WORD : OTHER;
+            if (CharClass.isWord(c)) {
+                return c < 0x80 ? ASCII_WORD : OTHER_WORD;
+            }
+            return c == '\n' ? NEWLINE : OTHER;
+        }
+
+        boolean isWord(boolean isAscii) {
+            return this == ASCII_WORD || (this == OTHER_WORD && !isAscii);
         }
     }
 

@@ -9,15 +9,18 @@ import dev.mainstay.sql.error.SqlException;
 /// @param isExpanded true if white space and comments are ignored
 /// @param isDotLimited true if `.` and `[^…]` do not match a newline
 /// @param hasLines true if `^` and `$` also match at newlines
+/// @param isAscii true if only the characters of ASCII have a case and a class
 record RegexOptions(
         char dialect,
         boolean isAnyCase,
         boolean isExpanded,
         boolean isDotLimited,
         boolean hasLines,
-        boolean isGlobal) {
+        boolean isGlobal,
+        boolean isAscii) {
 
-    static final RegexOptions DEFAULT = new RegexOptions('a', false, false, false, false, false);
+    static final RegexOptions DEFAULT =
+            new RegexOptions('a', false, false, false, false, false, false);
 
     static RegexOptions of(String flags) {
         var options = DEFAULT;
@@ -39,19 +42,33 @@ record RegexOptions(
     }
 
     RegexOptions asAdvanced() {
-        return new RegexOptions('a', isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal);
+        return new RegexOptions(
+                'a', isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal, isAscii);
     }
 
     RegexOptions with(char flag) {
         return switch (flag) {
             case 'b', 'e', 'q' ->
-                    new RegexOptions(flag, isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal);
+                    new RegexOptions(
+                            flag, isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal, isAscii);
             case 'c', 'i' ->
                     new RegexOptions(
-                            dialect, flag == 'i', isExpanded, isDotLimited, hasLines, isGlobal);
+                            dialect,
+                            flag == 'i',
+                            isExpanded,
+                            isDotLimited,
+                            hasLines,
+                            isGlobal,
+                            isAscii);
             case 't', 'x' ->
                     new RegexOptions(
-                            dialect, isAnyCase, flag == 'x', isDotLimited, hasLines, isGlobal);
+                            dialect,
+                            isAnyCase,
+                            flag == 'x',
+                            isDotLimited,
+                            hasLines,
+                            isGlobal,
+                            isAscii);
             case 'm', 'n' -> withLines(true, true);
             case 'p' -> withLines(true, false);
             case 's' -> withLines(false, false);
@@ -61,10 +78,19 @@ record RegexOptions(
     }
 
     private RegexOptions withLines(boolean limitsDot, boolean anchors) {
-        return new RegexOptions(dialect, isAnyCase, isExpanded, limitsDot, anchors, isGlobal);
+        return new RegexOptions(
+                dialect, isAnyCase, isExpanded, limitsDot, anchors, isGlobal, isAscii);
+    }
+
+    RegexOptions withAscii(boolean ascii) {
+        return ascii == isAscii
+                ? this
+                : new RegexOptions(
+                        dialect, isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal, ascii);
     }
 
     RegexOptions withGlobal(boolean global) {
-        return new RegexOptions(dialect, isAnyCase, isExpanded, isDotLimited, hasLines, global);
+        return new RegexOptions(
+                dialect, isAnyCase, isExpanded, isDotLimited, hasLines, global, isAscii);
     }
 }

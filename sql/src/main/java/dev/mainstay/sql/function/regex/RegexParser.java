@@ -95,7 +95,8 @@ final class RegexParser {
     }
 
     private RegexNode character(int c) {
-        return new RegexNode.One(options.isAnyCase() ? CharSet.ofAnyCase(c) : CharSet.of(c));
+        return new RegexNode.One(
+                options.isAnyCase() ? CharSet.ofAnyCase(c, options.isAscii()) : CharSet.of(c));
     }
 
     private int next() {
@@ -239,9 +240,8 @@ final class RegexParser {
             case '(' -> parenthesis();
             case '.' -> new RegexNode.One(CharSet.of(x -> !options.isDotLimited() || x != '\n'));
             case '[' -> bracket();
-            case '^' ->
-                    new RegexNode.Anchor(options.hasLines() ? Edge.LINE_START : Edge.TEXT_START);
-            case '$' -> new RegexNode.Anchor(options.hasLines() ? Edge.LINE_END : Edge.TEXT_END);
+            case '^' -> anchor(options.hasLines() ? Edge.LINE_START : Edge.TEXT_START);
+            case '$' -> anchor(options.hasLines() ? Edge.LINE_END : Edge.TEXT_END);
             case '\\' -> escape();
             default -> character(c);
         };
@@ -285,12 +285,16 @@ final class RegexParser {
         return part;
     }
 
+    private RegexNode anchor(Edge edge) {
+        return new RegexNode.Anchor(edge, options.isAscii());
+    }
+
     private RegexNode bracket() {
         if (skip("[:<:]]")) {
-            return new RegexNode.Anchor(Edge.WORD_START);
+            return anchor(Edge.WORD_START);
         }
         if (skip("[:>:]]")) {
-            return new RegexNode.Anchor(Edge.WORD_END);
+            return anchor(Edge.WORD_END);
         }
         var bracket = new BracketParser(pattern, at, options);
         var set = bracket.parse();
@@ -306,7 +310,7 @@ final class RegexParser {
             return character(next());
         }
         char c = pattern.charAt(at);
-        var set = RegexEscapes.set(c);
+        var set = RegexEscapes.set(c, options.isAscii());
         if (set != null) {
             at++;
             return new RegexNode.One(set);
@@ -314,7 +318,7 @@ final class RegexParser {
         var edge = RegexEscapes.edge(c);
         if (edge != null) {
             at++;
-            return new RegexNode.Anchor(edge);
+            return anchor(edge);
         }
         return c >= '1' && c <= '9' ? backReference() : escapedCharacter();
     }

@@ -49,7 +49,7 @@ public final class RequiredTexts {
             case RegexNode.Group group -> of(group.part());
             case RegexNode.BackReference _ -> ANYTHING;
             case RegexNode.Lookaround _ -> List.of("");
-            case RegexNode.Anchor(var edge) ->
+            case RegexNode.Anchor(var edge, _) ->
                     switch (edge) {
                         case TEXT_START, TEXT_END, LINE_START, LINE_END -> List.of("\n");
                         case WORD_START, WORD_END, WORD_EDGE, NO_WORD_EDGE -> List.of("");

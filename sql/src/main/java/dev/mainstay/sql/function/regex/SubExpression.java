@@ -82,7 +82,7 @@ sealed interface SubExpression {
         }
     }
 
-    record Again(int group, boolean isAnyCase) implements SubExpression {
+    record Again(int group, RegexOptions options) implements SubExpression {
 
         @Override
         public boolean split(Run run, int start, int end) {
@@ -95,7 +95,9 @@ sealed interface SubExpression {
             for (int i = 0; i < length; i++) {
                 int a = run.text.at(from + i);
                 int b = run.text.at(start + i);
-                if (a != b && !(isAnyCase && CharSet.ofAnyCase(a).contains(b))) {
+                if (a != b
+                        && !(options.isAnyCase()
+                                && CharSet.ofAnyCase(a, options.isAscii()).contains(b))) {
                     return false;
                 }
             }

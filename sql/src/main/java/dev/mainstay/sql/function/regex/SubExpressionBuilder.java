@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Builds the [SubExpression]s of an expression. Adjacent parts without groups stay one piece while
 /// they have the same preference, because PostgreSQL also treats them as a whole.
-record SubExpressionBuilder(boolean isAnyCase) {
+record SubExpressionBuilder(RegexOptions options) {
 
     private static final SubExpression PLAIN = new SubExpression.Plain();
 
@@ -25,7 +25,7 @@ record SubExpressionBuilder(boolean isAnyCase) {
                 yield new SubExpression.Group(number, piece, groups);
             }
             case RegexNode.BackReference reference ->
-                    new SubExpression.Again(reference.number(), isAnyCase);
+                    new SubExpression.Again(reference.number(), options);
             case RegexNode.Choice(var branches) -> {
                 var pieces = branches.stream().map(this::build).toList();
                 yield new SubExpression.Choice(

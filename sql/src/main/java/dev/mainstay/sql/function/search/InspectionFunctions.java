@@ -83,7 +83,7 @@ final class InspectionFunctions {
         checkParser(env, name);
         var types = types(Oids.INT4, Oids.TEXT);
         var rows = new CheckedList<@Nullable Object>();
-        var parser = new TextParser(text);
+        var parser = new TextParser(text, env.catalog().hasAsciiCtype());
         for (var token = parser.next(); token != null; token = parser.next()) {
             rows.add(row(types, token.type().number(), parser.text(token)));
         }
@@ -122,7 +122,7 @@ final class InspectionFunctions {
                         Oids.REGDICTIONARY,
                         Oids.TEXT_ARRAY);
         var rows = new CheckedList<@Nullable Object>();
-        var parser = new TextParser(text);
+        var parser = new TextParser(text, env.catalog().hasAsciiCtype());
         for (var token = parser.next(); token != null; token = parser.next()) {
             var word = parser.text(token);
             var oids = mapping.getOrDefault(token.type().number(), List.of());

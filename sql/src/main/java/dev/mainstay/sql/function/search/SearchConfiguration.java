@@ -32,11 +32,16 @@ final class SearchConfiguration {
     }
 
     private final List<List<SearchDictionary>> byToken;
+    private final boolean isAscii;
 
     private SearchConfiguration(CatalogView catalog, TextSearchObject configuration) {
+        isAscii = catalog.hasAsciiCtype();
         var dictionaries = new HashMap<Integer, SearchDictionary>();
         for (int oid : configuration.dictionaries()) {
-            dictionaries.put(oid, SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid)));
+            dictionaries.put(
+                    oid,
+                    SearchDictionary.of(
+                            get(catalog, Kind.DICTIONARY, oid), catalog.hasAsciiCtype()));
         }
         byToken =
                 Arrays.stream(TokenType.values())
@@ -67,7 +72,10 @@ final class SearchConfiguration {
                 catalog.derived()
                         .computeIfAbsent(
                                 "dictionary " + oid,
-                                _ -> SearchDictionary.of(get(catalog, Kind.DICTIONARY, oid)));
+                                _ ->
+                                        SearchDictionary.of(
+                                                get(catalog, Kind.DICTIONARY, oid),
+                                                catalog.hasAsciiCtype()));
     }
 
     /// Returns the regconfig of `default_text_search_config`.
@@ -95,7 +103,7 @@ final class SearchConfiguration {
     /// Passes on each token of a text with its lexeme. A token that is too long gives a notice
     /// instead.
     void parse(Env env, String text, TokenSink sink) {
-        var parser = new TextParser(text);
+        var parser = new TextParser(text, isAscii);
         for (var token = parser.next(); token != null; token = parser.next()) {
             var dictionaries = byToken.get(token.type().number() - 1);
             if (3L * (token.end() - token.start()) > TsVector.LEXEME_BYTES_MAX

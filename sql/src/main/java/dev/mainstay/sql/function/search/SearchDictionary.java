@@ -28,13 +28,15 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
     }
 
     /// Makes a dictionary from its descriptor, and throws if its options are wrong.
-    public static SearchDictionary of(TextSearchObject dictionary) {
+    ///
+    /// @param isAscii true if only the letters of ASCII are folded
+    public static SearchDictionary of(TextSearchObject dictionary, boolean isAscii) {
         var options = OptionList.parse(dictionary.options());
         return switch (dictionary.parent()) {
             case BuiltInTextSearch.SIMPLE_TEMPLATE ->
-                    simple(byName(options, "simple dictionary", "StopWords", "Accept"));
+                    simple(byName(options, "simple dictionary", "StopWords", "Accept"), isAscii);
             case BuiltInTextSearch.SNOWBALL_TEMPLATE ->
-                    snowball(byName(options, "Snowball", "StopWords", "Language"));
+                    snowball(byName(options, "Snowball", "StopWords", "Language"), isAscii);
             case BuiltInTextSearch.UNACCENT_TEMPLATE ->
                     unaccent(byName(options, "Unaccent", "Rules"));
             default ->
@@ -64,7 +66,7 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
         return values;
     }
 
-    private static SearchDictionary simple(Map<String, String> options) {
+    private static SearchDictionary simple(Map<String, String> options, boolean isAscii) {
         var stopWords = StopWords.of(options.get("StopWords"));
         boolean accepts =
                 switch (Ascii.lower(options.getOrDefault("Accept", "true"))) {
@@ -74,18 +76,18 @@ public record SearchDictionary(Function<String, @Nullable String> lexizer, boole
                 };
         return new SearchDictionary(
                 token -> {
-                    var word = CaseFunctions.lower(token);
+                    var word = CaseFunctions.lower(token, isAscii);
                     return word.isEmpty() || stopWords.contains(word) ? "" : accepts ? word : null;
                 },
                 false);
     }
 
-    private static SearchDictionary snowball(Map<String, String> options) {
+    private static SearchDictionary snowball(Map<String, String> options, boolean isAscii) {
         var stopWords = StopWords.of(options.get("StopWords"));
         var stemmer = Stemmers.of(required(options, "Language"));
         return new SearchDictionary(
                 token -> {
-                    var word = CaseFunctions.lower(token);
+                    var word = CaseFunctions.lower(token, isAscii);
                     if (word.isEmpty() || stopWords.contains(word)) {
                         return "";
                     }

@@ -22,7 +22,11 @@ final class TextParser {
     /// A token, with the index after its last character.
     record Token(TokenType type, int start, int end) {}
 
+    private final String original;
+
+    /// The text that is scanned, which has each character at the index of [#original].
     private final String text;
+
     private final AddressScanner addresses;
     private final MarkupScanner markup;
 
@@ -32,10 +36,20 @@ final class TextParser {
     private int at;
     private boolean isInHyphenatedWord;
 
-    TextParser(String text) {
-        this.text = text;
+    /// @param isAscii true under LC_CTYPE "C", where every character outside ASCII is a letter
+    TextParser(String original, boolean isAscii) {
+        this.original = original;
+        this.text = isAscii ? withLetters(original) : original;
         this.addresses = new AddressScanner(text);
         this.markup = new MarkupScanner(text);
+    }
+
+    private static String withLetters(String text) {
+        var characters = text.toCharArray();
+        for (int i = 0; i < characters.length; i++) {
+            characters[i] = characters[i] < 0x80 ? characters[i] : 'é';
+        }
+        return new String(characters);
     }
 
     /// Returns the next token, or null at the end.
@@ -66,7 +80,7 @@ final class TextParser {
     }
 
     String text(Token token) {
-        return text.substring(token.start, token.end);
+        return original.substring(token.start, token.end);
     }
 
     private Token scan() {

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Bytes;
 import java.nio.charset.StandardCharsets;
 
@@ -20,8 +21,10 @@ public final class LikeFunctions {
         for (var type : new String[] {"text", "name"}) {
             builtins.two(type + "like", (_, a, b) -> isLike(text(a), text(b)))
                     .two(type + "nlike", (_, a, b) -> !isLike(text(a), text(b)))
-                    .two(type + "iclike", (_, a, b) -> isLikeInAnyCase(text(a), text(b)))
-                    .two(type + "icnlike", (_, a, b) -> !isLikeInAnyCase(text(a), text(b)));
+                    .two(type + "iclike", (call, a, b) -> isLikeInAnyCase(call, text(a), text(b)))
+                    .two(
+                            type + "icnlike",
+                            (call, a, b) -> !isLikeInAnyCase(call, text(a), text(b)));
         }
         builtins.two("bytealike", (_, a, b) -> isLike(latin(bytes(a)), latin(bytes(b))))
                 .two("byteanlike", (_, a, b) -> !isLike(latin(bytes(a)), latin(bytes(b))))
@@ -39,8 +42,10 @@ public final class LikeFunctions {
         return new String(value.bytes(), StandardCharsets.ISO_8859_1);
     }
 
-    private static boolean isLikeInAnyCase(String text, String pattern) {
-        return isLike(CaseFunctions.lower(text), CaseFunctions.lower(pattern));
+    private static boolean isLikeInAnyCase(CallSite call, String text, String pattern) {
+        return isLike(
+                CaseFunctions.lower(text, call.isAscii()),
+                CaseFunctions.lower(pattern, call.isAscii()));
     }
 
     /// Matches a pattern. It backtracks only to the last `%`, which can absorb whatever an earlier

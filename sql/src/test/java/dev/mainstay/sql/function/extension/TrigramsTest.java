@@ -24,7 +24,7 @@ class TrigramsTest {
 
     @Test
     void aRegularExpression_requiresTheTrigramsOfOneAlternative() {
-        assertThat(Trigrams.requiredByRegex("^(cat|dog)s.*", false))
+        assertThat(Trigrams.requiredByRegex("^(cat|dog)s.*", false, false))
                 .containsExactly(
                         Trigrams.requiredByLike("cats%"), Trigrams.requiredByLike("dogs%"));
     }
@@ -34,8 +34,8 @@ class TrigramsTest {
         var random = new Random(1);
         for (int round = 0; round < 300; round++) {
             var pattern = join(random, 4, PATTERN_PARTS);
-            var finder = Regex.finder(pattern, "i");
-            var required = Trigrams.requiredByRegex(pattern, true);
+            var finder = Regex.finder(pattern, "i", false);
+            var required = Trigrams.requiredByRegex(pattern, true, false);
             for (int i = 0; i < 30; i++) {
                 var text = join(random, 6, "a", "b", "AB", "é", " ", "_");
                 var has = Trigrams.of(text);

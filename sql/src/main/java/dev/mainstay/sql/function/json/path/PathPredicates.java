@@ -44,7 +44,11 @@ final class PathPredicates {
             case IsUnknown unknown -> test(unknown.argument(), item) == null;
             case Exists exists -> exists(exists.argument(), item);
             case LikeRegex like -> {
-                var finder = Regex.finder(like.pattern(), RegexFlags.toOptions(like.flags()));
+                var finder =
+                        Regex.finder(
+                                like.pattern(),
+                                RegexFlags.toOptions(like.flags()),
+                                run.call.isDefaultAscii());
                 yield any(
                         like.argument(),
                         item,
