@@ -136,7 +136,7 @@ final class NodeReplication {
         sites = new SiteService(site);
         siteWatch = new SiteWatch(site);
         siteWatch.checkAtStart();
-        successors = new SuccessorWatch(site);
+        successors = new SuccessorWatch(site, identity.isNew() && !identity.founders().isEmpty());
         successors.checkAtStart();
         grpc.giveNotice(successors::notice);
         if (log instanceof PulledLog pulled) {
@@ -240,7 +240,10 @@ final class NodeReplication {
         jobs.everywhere("watch other site", this::watchOtherSite)
                 .every(Duration.ofMillis(100))
                 .mayRunLong();
-        jobs.everywhere("watch for a successor", successors::check).every(Duration.ofSeconds(2));
+        jobs.everywhere("watch for a successor", successors::check)
+                .reporting(successors::problems)
+                .every(Duration.ofSeconds(2));
+        jobs.onTimer("note the leader", successors::noteLeader).every(Duration.ofMillis(500));
         jobs.everywhere("check standbys and replicas", () -> copies.check(site))
                 .reporting(copies::problems)
                 .every(Duration.ofSeconds(5));
@@ -298,7 +301,7 @@ final class NodeReplication {
                                 peers.termService(),
                                 ClockRpc.definition(identity.group(), gateway.clock()),
                                 peers.readAheadService()));
-        services.addAll(sites.definitions());
+        services.addAll(sites.definitions(successors));
         return services;
     }
 }

@@ -46,7 +46,8 @@ class ReturningNodesTest {
     }
 
     @Test
-    void aRestore_stopsTheOldNodes_onlyFromTheAddressOfAMember() throws IOException {
+    void aRestoreAtAMembersAddress_stopsTheOldNodes_unlessTheyHaveServedAllAlong()
+            throws IOException {
         var nodes = nodes("origin", 3);
         for (var node : nodes) {
             node.configure(setting("cluster.peers", nodes));
@@ -79,19 +80,69 @@ class ReturningNodesTest {
         restored.configure();
         restored.run("restore", backup, "--tls");
         restored.start();
-        old.forEach(node -> node.awaitExit(REPLACED + restored.grpcAddress()));
         restored.write(3);
         restored.awaitNumbers("1,3");
+        var warning = "a restored copy of this cluster runs at " + restored.grpcAddress();
+        first.awaitSql("SELECT detail FROM ha.health", ".*" + warning + ".*");
+        first.kill();
+        first.start();
+        first.awaitJournal(warning);
+        first.write(2);
+
+        old.forEach(ServerProcess::kill);
+        for (var node : old) {
+            assertStaysDown(node, restored);
+        }
         Files.delete(first.directory().resolve("superseded"));
         assertStaysDown(first, restored);
         restored.kill();
         assertStaysDown(first, restored);
+
+        // The message says how to go on with the old cluster.
+        for (var node : old) {
+            var marker = node.directory().resolve("superseded");
+            assertThat(node.journal()).contains("delete " + marker);
+            Files.delete(marker);
+            node.start();
+        }
+        first.write(2);
+        old.forEach(ServerProcess::kill);
 
         // The commits that the restore has lost can still be read.
         first.move();
         first.run("recover", "--yes");
         first.start();
         first.awaitNumbers("1,2");
+    }
+
+    @Test
+    void withTls_aCopyOfOtherData_underTheClustersId_stopsNoNode() throws IOException {
+        var nodes = nodes("origin", 2);
+        var old = nodes.getFirst();
+        var other = nodes.getLast();
+        for (var node : nodes) {
+            node.configure(setting("cluster.peers", List.of(node)));
+            node.start();
+        }
+        old.write(1);
+        other.write(9);
+        old.kill();
+        var group = Files.readAllLines(old.directory().resolve("identity")).get(1);
+
+        // The first restore takes the id, and the second names that id as its ancestor.
+        for (var line : List.of(group.replace("group ", "node.group = \"") + "\"", "")) {
+            var backup = folder.resolve("backup" + line.length()).toString();
+            other.run("backup", backup);
+            other.loseDisk();
+            other.configure(setting("cluster.peers", nodes), line);
+            other.run("restore", backup);
+            other.start();
+            other.awaitNumbers("9");
+        }
+        old.configure(setting("cluster.peers", nodes));
+        old.start();
+        old.awaitSql("SELECT detail FROM ha.health", ".*claims without proof.*");
+        old.write(2);
     }
 
     @Test

@@ -42,7 +42,7 @@ public final class SiteService {
         fencing = new Fencing(node);
     }
 
-    public List<ServerServiceDefinition> definitions() {
+    public List<ServerServiceDefinition> definitions(SuccessorWatch successors) {
         Map<String, TextCalls.Handler> operators =
                 Map.of(
                         "Announce",
@@ -60,17 +60,19 @@ public final class SiteService {
                         "Forget",
                         this::forget);
         var peers =
-                Map.of(
-                        "Pause",
-                        ofPeer(this::pause),
-                        "Promote",
-                        ofPeer(this::appendPromotion),
-                        "Point",
-                        ofPeer(this::point),
-                        "Fence",
-                        ofPeer(this::fence),
-                        "Unfence",
-                        ofPeer(this::unfence));
+                new HashMap<>(
+                        Map.of(
+                                "Pause",
+                                ofPeer(this::pause),
+                                "Promote",
+                                ofPeer(this::appendPromotion),
+                                "Point",
+                                ofPeer(this::point),
+                                "Fence",
+                                ofPeer(this::fence),
+                                "Unfence",
+                                ofPeer(this::unfence)));
+        successors.methods().forEach((name, handler) -> peers.put(name, ofPeer(handler)));
         return List.of(
                 TextCalls.SITES.definition(operators, gateway.eventLoop()),
                 SiteNode.PEERS.definition(peers, gateway.eventLoop()));
@@ -200,11 +202,11 @@ public final class SiteService {
     private void requireNotRestored(Following following) throws LogOperationException {
         var addresses = new HashSet<>(following.sources());
         addresses.addAll(SiteNode.addresses(following.primary()));
-        var successor = new SuccessorWatch(node).findAt(addresses);
-        if (successor != null) {
+        var successor = new SuccessorSearch(node).findAt(addresses);
+        if (successor.isPresent()) {
             throw SiteNode.refusal(
                     "the primary was restored or recovered, and runs at %s: create the standby again. To promote anyway, add --force"
-                            .formatted(successor));
+                            .formatted(successor.get()));
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import dev.mainstay.server.group.Ancestry;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -11,43 +12,65 @@ import java.util.Locale;
 /// What a node of a restored or recovered cluster tells anyone who asks: that its cluster descends
 /// from others, and since when.
 ///
-/// A restored cluster has a new certificate authority, so TLS cannot vouch for the notice. It is
-/// signed with the id of each ancestor instead, which it does not reveal. The signatures cover the
-/// node's own gRPC address, so the notice of a copy that runs elsewhere counts at no other address,
-/// wherever an outdated name or a relay leads.
+/// A restored cluster has a new certificate authority, so TLS cannot vouch for the notice. It has
+/// two kinds of signatures instead. One with the id of each ancestor names the family, and proves
+/// nothing, because every client knows the id. One with the [ClusterSecret] proves that the node
+/// has the family's data.
 ///
 /// @param member the id of the node that gives the notice
 /// @param founded see [Ancestry]
-record SuccessorNotice(String member, long founded, boolean isRecovery, List<String> signatures) {
+/// @param ageMillis the time since the restore; [#ESTABLISHED] unless the restored cluster is in
+///   the first seconds of its first run
+record SuccessorNotice(
+        String member, long founded, boolean isRecovery, long ageMillis, List<String> signatures) {
+
+    static final long ESTABLISHED = Long.MAX_VALUE;
 
     /// What a node of a cluster without ancestors says.
-    static final SuccessorNotice NONE = new SuccessorNotice("", 0, false, List.of());
+    static final SuccessorNotice NONE = new SuccessorNotice("", 0, false, ESTABLISHED, List.of());
+
+    /// What the signatures cover besides the notice.
+    ///
+    /// @param address the gRPC address of the node that answers. So the notice of a copy that runs
+    ///   elsewhere counts at no other address, wherever an outdated name or a relay leads
+    /// @param nonce chosen by the node that asks, so that a recorded notice is worthless
+    record Question(String address, String nonce) {}
 
     SuccessorNotice {
         signatures = List.copyOf(signatures);
     }
 
-    static SuccessorNotice of(Ancestry ancestry, String member, String address) {
+    /// @param secret empty if the cluster has none
+    static SuccessorNotice of(
+            Ancestry ancestry, String secret, String member, long ageMillis, Question question) {
+        if (ancestry.clusters().isEmpty()) {
+            return NONE;
+        }
         var unsigned =
-                new SuccessorNotice(member, ancestry.founded(), ancestry.isRecovery(), List.of());
+                new SuccessorNotice(
+                        member, ancestry.founded(), ancestry.isRecovery(), ageMillis, List.of());
+        var signatures = new ArrayList<String>();
+        ancestry.clusters().forEach(id -> signatures.add(unsigned.sign(id.toString(), question)));
+        if (!secret.isEmpty()) {
+            signatures.add(unsigned.sign(secret, question));
+        }
         return new SuccessorNotice(
-                member,
-                unsigned.founded,
-                unsigned.isRecovery,
-                ancestry.clusters().stream().map(id -> unsigned.signature(id, address)).toList());
+                member, unsigned.founded, unsigned.isRecovery, ageMillis, signatures);
     }
 
     /// Returns [#NONE] for any text that is no notice.
     static SuccessorNotice parse(String text) {
         var words = text.split(" ", -1);
-        var founded = words.length > 3 ? Longs.tryParse(words[1]) : null;
-        return founded == null
+        var founded = words.length > 4 ? Longs.tryParse(words[1]) : null;
+        var age = words.length > 4 ? Longs.tryParse(words[3]) : null;
+        return founded == null || age == null
                 ? NONE
                 : new SuccessorNotice(
                         words[0],
                         founded,
                         Boolean.parseBoolean(words[2]),
-                        Arrays.stream(words).skip(3).toList());
+                        age,
+                        Arrays.stream(words).skip(4).toList());
     }
 
     String text() {
@@ -55,22 +78,29 @@ record SuccessorNotice(String member, long founded, boolean isRecovery, List<Str
     }
 
     private String header() {
-        return member + " " + founded + " " + isRecovery;
+        return member + " " + founded + " " + isRecovery + " " + ageMillis;
     }
 
-    private String signature(long cluster, String address) {
-        return Hashing.hmacSha256(Longs.toByteArray(cluster))
-                .hashString(
-                        header() + " " + address.toLowerCase(Locale.ROOT), StandardCharsets.UTF_8)
+    private String sign(String key, Question question) {
+        var signed =
+                String.join(
+                        " ", header(), question.address.toLowerCase(Locale.ROOT), question.nonce);
+        return Hashing.hmacSha256(key.getBytes(StandardCharsets.UTF_8))
+                .hashString(signed, StandardCharsets.UTF_8)
                 .toString();
     }
 
-    /// Returns whether the node at `address` belongs to a later cluster of the same family. Of two
+    /// Returns whether the node claims to belong to a later cluster of the same family. Of two
     /// clusters, at most one succeeds the other. A shared ancestor is enough, because the backup
     /// may be older than `cluster`.
-    boolean succeeds(long cluster, Ancestry ancestry, String address) {
+    boolean succeeds(long cluster, Ancestry ancestry, Question question) {
         return founded > ancestry.founded()
                 && ancestry.family(cluster).stream()
-                        .anyMatch(id -> signatures.contains(signature(id, address)));
+                        .anyMatch(id -> isSignedWith(id.toString(), question));
+    }
+
+    /// Returns false for an empty key, which everybody knows.
+    boolean isSignedWith(String key, Question question) {
+        return !key.isEmpty() && signatures.contains(sign(key, question));
     }
 }

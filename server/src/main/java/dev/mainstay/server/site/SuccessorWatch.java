@@ -1,14 +1,15 @@
 package dev.mainstay.server.site;
 
-import com.google.common.net.HostAndPort;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.server.config.BadConfig;
-import dev.mainstay.server.discovery.PeerClient;
-import dev.mainstay.server.group.Ancestry;
-import dev.mainstay.server.group.SettingCache;
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.admin.TextCalls;
+import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.site.SuccessorNotice.Question;
+import dev.mainstay.server.site.SuccessorSearch.Claim;
 import dev.mainstay.server.transport.Halt;
-import dev.mainstay.server.transport.NoticeRequest;
+import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,48 +18,112 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Stops a node whose cluster a restore or a recovery has replaced, so that old nodes that return
 /// do not elect a second leader. The node keeps its data, which may have commits that the new
 /// cluster lacks. Thread-safe.
 ///
-/// A cluster is replaced if a node with a [SuccessorNotice] runs at the address of one of its
-/// members or peers. A copy at any other address is never asked. At the address of a standby only a
-/// recovery counts, which is how a standby without a majority takes over.
+/// A cluster is replaced if a [SuccessorSearch] finds a claim, with two exceptions that `ha.health`
+/// reports: the claim lacks a required [ClusterSecret], or comes from one of the [SparedCopies].
 public final class SuccessorWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SuccessorWatch.class);
 
     /// Names the successor, so that the node stays down while the successor is unreachable.
     private static final String MARKER = "superseded";
 
-    /// How long a host that is down may delay a node's start.
-    private static final Duration CONNECT = Duration.ofSeconds(2);
+    private static final String SPARES = "SparesCopy";
+    private static final String WATCHES = "WatchesSuccessors";
 
-    /// A node that has accepted the connection may be a busy successor, so it gets longer.
-    private static final Duration ANSWER = Duration.ofSeconds(5);
+    /// How long a starting node waits for silent addresses before it relies on a fellow member.
+    private static final Duration START_WAIT = Duration.ofMillis(500);
 
-    /// The limit of a whole question, with the lookup of its host name.
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// How long a search stays current. Two searches of an address that is silent take less.
+    private static final Duration CURRENT = Duration.ofSeconds(20);
+
+    /// How long a restored cluster counts as just begun. Every node that reaches it asks sooner.
+    private static final Duration BEGINNING = Duration.ofSeconds(30);
+
+    private static final Duration MAJORITY_WAIT = Duration.ofSeconds(3);
+
+    /// How long a running node that has found a successor may go on while it asks the voters.
+    private static final Duration VOTER_WAIT = Duration.ofSeconds(5);
+
+    /// A starting node takes no writes and its first call is slow, so it waits longer.
+    private static final Duration VOTER_WAIT_AT_START = Duration.ofSeconds(30);
 
     private final SiteNode node;
-    private final SettingCache<Ancestry> ancestry;
-    private final String ownAddress;
+    private final SuccessorSearch search;
+    private final ClusterSecret secret;
+    private final SparedCopies spared = new SparedCopies(System::nanoTime, this::hasMajority);
+    private final boolean createsCluster;
+    private final long startedNanos = System.nanoTime();
 
-    public SuccessorWatch(SiteNode node) {
+    /// Until when the last search without a successor is current. Volatile: written by [#check].
+    private volatile Deadline searched = Deadline.now();
+
+    /// Volatile: written by [#check].
+    private volatile List<String> problems = List.of();
+
+    /// @param createsCluster whether this is the first start of one of a cluster's first members
+    public SuccessorWatch(SiteNode node, boolean createsCluster) {
         this.node = node;
-        ancestry = new SettingCache<>(node.gateway::store, Ancestry::of);
-        var own = node.config.advertise();
-        ownAddress = HostAndPort.fromParts(own.host(), own.grpcPort()).toString();
+        this.createsCluster = createsCluster;
+        search = new SuccessorSearch(node);
+        secret = new ClusterSecret(node);
     }
 
     /// Returns the text of this node's own notice. Does not block.
-    public String notice() {
-        return SuccessorNotice.of(ancestry.get(), node.self.toString(), ownAddress).text();
+    public String notice(String nonce) {
+        var ancestry = search.ancestry.get();
+        long ranMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
+        long ageMillis =
+                createsCluster && ranMillis < BEGINNING.toMillis()
+                        ? Math.max(ranMillis, System.currentTimeMillis() - ancestry.founded())
+                        : SuccessorNotice.ESTABLISHED;
+        var question = new Question(search.ownAddress, nonce);
+        return SuccessorNotice.of(
+                        ancestry, secret.text(), node.self.toString(), ageMillis, question)
+                .text();
+    }
+
+    /// Returns the methods of [SiteNode#PEERS] by which a fellow member uses this node's evidence.
+    Map<String, TextCalls.Handler> methods() {
+        return Map.of(
+                WATCHES,
+                _ -> answer(!searched.hasPassed()),
+                SPARES,
+                request ->
+                        answer(
+                                spared.spares(
+                                        Long.parseLong(request.getOrDefault("founded", "")),
+                                        Long.parseLong(request.getOrDefault("age", "")))));
+    }
+
+    private static Map<String, String> answer(boolean isYes) {
+        return Map.of("answer", Boolean.toString(isYes));
+    }
+
+    /// Returns the claims for which this node has not stopped, for `ha.health`. Does not block.
+    public List<String> problems() {
+        return problems;
+    }
+
+    /// Notes whether the cluster has a leader. Called twice a second; does not block.
+    public void noteLeader() {
+        if (node.gateway.status().leader() != null) {
+            spared.noteLeader();
+        }
     }
 
     /// Fails if an earlier run has found a successor.
@@ -70,116 +135,136 @@ public final class SuccessorWatch {
     }
 
     private static String refusal(String successor, Path directory) {
-        return "this node's cluster was replaced by mainstay restore or recover at %s. To join the new cluster, empty %s. Keep a copy if you need the commits that the new cluster lacks"
-                .formatted(successor, directory);
+        return "this node's cluster was replaced by mainstay restore or recover at %s. To join the new cluster, empty %s; keep a copy if you need the commits that the new cluster lacks. To go on with the old cluster instead, stop the new one, delete %s, and start this node again"
+                .formatted(successor, directory, directory.resolve(MARKER));
     }
 
     /// Asks once before the node's ports open, so that an old node that returns takes no write.
     public void checkAtStart() throws CannotStartException {
-        var successor = find(List.of());
+        var ignored = new ConcurrentSkipListSet<String>();
+        var successor = find(() -> searchAtStart(ignored), otherVoters(), VOTER_WAIT_AT_START);
         if (successor != null) {
             throw new CannotStartException(retire(successor));
         }
     }
 
+    /// Does not wait for an address that stays silent if a running voter has lately searched in
+    /// vain. That voter has waited as long as this node would.
+    private Optional<Claim> searchAtStart(Set<String> ignored) {
+        var found = search.start(List.of(), claim -> counts(claim, ignored));
+        if (!Deadline.in(START_WAIT).awaitUninterruptibly(Duration.ofMillis(5), found::isDone)) {
+            var _ =
+                    askVoters(otherVoters(), WATCHES, Map.of(), VOTER_WAIT)
+                            .thenAccept(voter ->
+                                    voter.ifPresent(_ -> found.complete(Optional.empty())));
+        }
+        return found.join();
+    }
+
     /// Asks again, because the node may reach its successor only later. A replica that hears from a
     /// leader leaves that to the voters.
     public void check() {
+        secret.runUpkeep();
         var members = node.gateway.membership();
         if (members.isReplica(node.self) && node.gateway.status().leader() != null) {
+            problems = List.of();
             return;
         }
+        var current = Deadline.in(CURRENT);
         var known = new ArrayList<>(SiteNode.addresses(members.without(node.self::equals)));
-        known.addAll(standbys());
+        known.addAll(search.standbys());
         // These calls use the open connections, so a healthy cluster asks for no notice.
         var fellows = node.probe(known);
         fellows.values()
                 .removeIf(
                         probe -> !probe.isStandby() && members.find(probe.state().id()).isEmpty());
-        var successor = find(fellows.keySet());
+        var ignored = new ConcurrentSkipListSet<String>();
+        var successor =
+                find(
+                        () ->
+                                search.start(fellows.keySet(), claim -> counts(claim, ignored))
+                                        .join(),
+                        otherVoters().stream().filter(fellows::containsKey).toList(),
+                        VOTER_WAIT);
         if (successor != null) {
             // An orderly stop would let the node acknowledge further writes.
             Halt.now(retire(successor));
         }
+        searched = current;
+        var found = List.copyOf(ignored);
+        found.stream().filter(text -> !problems.contains(text)).forEach(LOG::warn);
+        problems = found;
     }
 
-    private List<String> standbys() {
-        return node.gateway.isStandbyCluster() ? List.of() : node.standbys();
+    /// Returns the address of a successor that none of `voters` spares; null if there is none.
+    private @Nullable String find(
+            Supplier<Optional<Claim>> claims, Collection<String> voters, Duration timeout) {
+        for (var claim = claims.get(); claim.isPresent(); claim = claims.get()) {
+            var notice = claim.get().notice();
+            var copy =
+                    Map.of(
+                            "founded", Long.toString(notice.founded()),
+                            "age", Long.toString(notice.ageMillis()));
+            if (notice.isRecovery() || askVoters(voters, SPARES, copy, timeout).join().isEmpty()) {
+                return claim.get().address();
+            }
+            spared.add(notice.founded());
+        }
+        return null;
     }
 
-    /// Returns the address of a successor; null if none answers.
-    ///
-    /// @param fellows addresses at which nodes of this cluster have just answered
-    private @Nullable String find(Collection<String> fellows) {
-        // A node without a state does not know its cluster's ancestry yet.
-        if (node.gateway.store().position().index() < 0) {
-            return null;
+    /// Returns whether a claim is a reason to stop, and otherwise describes it in `ignored`.
+    private boolean counts(Claim claim, Set<String> ignored) {
+        var notice = claim.notice();
+        if (secret.isRequired() && !notice.isSignedWith(secret.text(), claim.question())) {
+            ignored.add(
+                    "the node at %s claims without proof to have replaced this cluster, as one that was restored from a backup of release 0.3 or older does: stop one of the two clusters"
+                            .formatted(claim.address()));
+            return false;
         }
-        var members = SiteNode.addresses(node.gateway.membership());
-        var questions = new ArrayList<Supplier<Optional<String>>>();
-        for (var address : members) {
-            questions.add(() -> ask(address, fellows, false));
+        if (!notice.isRecovery() && spared.spares(notice.founded(), notice.ageMillis())) {
+            ignored.add(
+                    "a restored copy of this cluster runs at %s, where clients may take it for a member: stop one of the two clusters"
+                            .formatted(claim.address()));
+            return false;
         }
-        for (var address : standbys()) {
-            questions.add(() -> ask(address, fellows, true));
-        }
-        for (var peer : node.config.cluster().peers()) {
-            questions.add(() -> grpcAddress(peer).flatMap(address -> ask(address, members, false)));
-        }
-        return firstAnswer(questions);
+        return true;
     }
 
-    /// Returns one of these addresses at which a successor answers; null if there is none.
-    @Nullable String findAt(Collection<String> addresses) {
-        var questions = new ArrayList<Supplier<Optional<String>>>();
-        addresses.forEach(address -> questions.add(() -> ask(address, List.of(), false)));
-        return firstAnswer(questions);
+    private boolean hasMajority() {
+        var ready = new CompletableFuture<Boolean>();
+        node.gateway.whenStrict(
+                Deadline.in(MAJORITY_WAIT),
+                readiness -> ready.complete(readiness instanceof Readiness.Ready));
+        return ready.completeOnTimeout(false, MAJORITY_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
-    private static @Nullable String firstAnswer(List<Supplier<Optional<String>>> questions) {
-        var answers =
-                questions.stream()
-                        .map(question ->
-                                CompletableFuture.supplyAsync(question, Thread::startVirtualThread)
-                                        .completeOnTimeout(
-                                                Optional.empty(),
-                                                TIMEOUT.toMillis(),
-                                                TimeUnit.MILLISECONDS))
-                        .toList();
-        return answers.stream().flatMap(answer -> answer.join().stream()).findFirst().orElse(null);
+    private List<String> otherVoters() {
+        var others = node.gateway.membership().without(node.self::equals);
+        return others.voters().stream().map(Member::grpcAddress).toList();
     }
 
-    private Optional<String> grpcAddress(HostAndPort peer) {
-        try {
-            var client = new PeerClient(node.config);
-            return peer.equals(client.self())
-                    ? Optional.empty()
-                    : Optional.of(client.grpcAddress(peer));
-        } catch (BadConfig | IOException _) {
-            return Optional.empty();
-        }
-    }
-
-    /// Returns `address` if a successor answers there.
-    private Optional<String> ask(
-            String address, Collection<String> skipped, boolean needsRecovery) {
-        if (address.equals(ownAddress) || skipped.contains(address)) {
-            return Optional.empty();
-        }
-        try {
-            var notice = SuccessorNotice.parse(NoticeRequest.ask(address, CONNECT, ANSWER));
-            // A fellow node of a standby may be the first to have copied a restored primary.
-            boolean isFellow =
-                    node.gateway.membership().members().stream()
-                            .anyMatch(member -> member.id().toString().equals(notice.member()));
-            return !isFellow
-                            && (notice.isRecovery() || !needsRecovery)
-                            && notice.succeeds(node.cluster, ancestry.get(), address)
-                    ? Optional.of(address)
-                    : Optional.empty();
-        } catch (IOException _) {
-            return Optional.empty();
-        }
+    /// Begins to call one of the [#methods]. The result is the first voter that says yes.
+    private CompletableFuture<Optional<String>> askVoters(
+            Collection<String> voters,
+            String method,
+            Map<String, String> arguments,
+            Duration timeout) {
+        return SuccessorSearch.firstAnswer(
+                voters.stream(),
+                timeout,
+                voter -> {
+                    try {
+                        var reply = node.call(voter, method, arguments, timeout);
+                        return Optional.of(voter).filter(_ -> reply.equals(answer(true)));
+                    } catch (LogOperationException e) {
+                        LOG.info(
+                                "a voter does not say what it knows of successors: {}",
+                                e.getMessage());
+                        return Optional.empty();
+                    }
+                });
     }
 
     /// Records the successor if the disk allows it, and returns why the node must end.
@@ -189,8 +274,7 @@ public final class SuccessorWatch {
             DurableFiles.replace(
                     directory.resolve(MARKER), successor.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            LoggerFactory.getLogger(SuccessorWatch.class)
-                    .warn("the next start must ask again: {}", e.toString());
+            LOG.warn("the next start must ask again: {}", e.toString());
         }
         return refusal(successor, directory);
     }

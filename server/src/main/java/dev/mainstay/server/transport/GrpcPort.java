@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The gRPC port and the connections to other nodes' gRPC ports, all on the node's event loop.
@@ -51,7 +51,7 @@ public final class GrpcPort {
     private final GrpcConnections connections = new GrpcConnections();
     private final OpenCalls calls = new OpenCalls();
     private BooleanSupplier isHolding = () -> false;
-    private Supplier<String> notice = () -> "";
+    private UnaryOperator<String> notice = _ -> "";
     private @Nullable Server server;
     private @Nullable Server inProcess;
     private @Nullable ManagedChannel channel;
@@ -114,8 +114,9 @@ public final class GrpcPort {
         isHolding = condition;
     }
 
-    /// Sets the answer to a [NoticeRequest], which must not block. Call this before [#open].
-    public void giveNotice(Supplier<String> text) {
+    /// Sets the answer to the nonce of a [NoticeRequest], which must not block. Call this before
+    /// [#open].
+    public void giveNotice(UnaryOperator<String> text) {
         notice = text;
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.server.transport;
 
 import com.google.common.net.HostAndPort;
+import com.google.common.primitives.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -12,11 +13,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The one request that the gRPC port answers without TLS, for callers that share no certificate
-/// authority with the node. The answer is a fixed text, the notice, which must hold no secret.
+/// authority with the node. The request carries a nonce. The answer is a text, the notice, which
+/// must hold no secret.
 ///
 /// An instance is the first handler of a connection, and runs on its event loop. It removes itself
 /// if the connection begins in any other way.
@@ -25,19 +27,24 @@ public final class NoticeRequest extends ByteToMessageDecoder {
     /// Neither TLS nor HTTP begins with this byte, so a node of release 0.3 hangs up.
     private static final byte[] REQUEST = "\5notice\n".getBytes(StandardCharsets.US_ASCII);
 
+    private static final int NONCE_BYTES = 64;
     private static final int NOTICE_BYTES_MAX = 1 << 16;
 
-    private final Supplier<String> notice;
+    private final UnaryOperator<String> notice;
     private final @Nullable ChannelHandler next;
 
     /// @param next the handler that would be the first, or null
-    NoticeRequest(Supplier<String> notice, @Nullable ChannelHandler next) {
+    NoticeRequest(UnaryOperator<String> notice, @Nullable ChannelHandler next) {
         this.notice = notice;
         this.next = next;
     }
 
     /// Returns the notice of the node at a gRPC address, which may be empty. Blocks.
-    public static String ask(String address, Duration connect, Duration answer) throws IOException {
+    ///
+    /// @param nonce 64 hexadecimal digits
+    public static String ask(String address, String nonce, Duration connect, Duration answer)
+            throws IOException {
+        assert nonce.length() == NONCE_BYTES : nonce;
         try (var socket = new Socket()) {
             var node = HostAndPort.fromString(address);
 
@@ -45,7 +52,8 @@ public final class NoticeRequest extends ByteToMessageDecoder {
                     new InetSocketAddress(node.getHost(), node.getPort()),
                     (int) connect.toMillis());
             socket.setSoTimeout((int) answer.toMillis());
-            socket.getOutputStream().write(REQUEST);
+            socket.getOutputStream()
+                    .write(Bytes.concat(REQUEST, nonce.getBytes(StandardCharsets.US_ASCII)));
             return new String(
                     socket.getInputStream().readNBytes(NOTICE_BYTES_MAX), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -65,11 +73,13 @@ public final class NoticeRequest extends ByteToMessageDecoder {
         if (in.getByte(in.readerIndex()) != REQUEST[0]) {
             // Removing this handler passes on the bytes that it has read.
             context.pipeline().remove(this);
-        } else if (in.readableBytes() >= REQUEST.length) {
-            if (in.readSlice(in.readableBytes()).equals(Unpooled.wrappedBuffer(REQUEST))) {
+        } else if (in.readableBytes() >= REQUEST.length + NONCE_BYTES) {
+            var request = in.readSlice(in.readableBytes());
+            if (request.readSlice(REQUEST.length).equals(Unpooled.wrappedBuffer(REQUEST))) {
+                var nonce = request.readSlice(NONCE_BYTES).toString(StandardCharsets.US_ASCII);
                 var _ =
                         context.writeAndFlush(
-                                Unpooled.copiedBuffer(notice.get(), StandardCharsets.UTF_8));
+                                Unpooled.copiedBuffer(notice.apply(nonce), StandardCharsets.UTF_8));
             }
             // The socket's buffer holds the whole notice.
             var _ = context.close();

@@ -3,18 +3,23 @@ package dev.mainstay.server.site;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.group.Ancestry;
+import dev.mainstay.server.site.SuccessorNotice.Question;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SuccessorNoticeTest {
 
-    private static final String ADDRESS = "db1:7401";
+    private static final Question QUESTION = new Question("db1:7401", "a nonce");
+    private static final String SECRET = ClusterSecret.random();
 
     private final Ancestry recovered = Ancestry.NONE.child(1, true, 5_000);
 
+    private static SuccessorNotice notice(Ancestry theirs, String secret) {
+        return SuccessorNotice.parse(SuccessorNotice.of(theirs, secret, "n0", 7, QUESTION).text());
+    }
+
     private static boolean succeeds(Ancestry theirs, long cluster, Ancestry own) {
-        return SuccessorNotice.parse(SuccessorNotice.of(theirs, "n0", ADDRESS).text())
-                .succeeds(cluster, own, ADDRESS);
+        return notice(theirs, SECRET).succeeds(cluster, own, QUESTION);
     }
 
     @Test
@@ -38,14 +43,36 @@ class SuccessorNoticeTest {
     }
 
     @Test
-    void aNotice_countsOnlyAtItsOwnAddress_andOnlyUnchanged() {
-        var text = SuccessorNotice.of(recovered, "n0", "DB1:7401").text();
+    void aNotice_countsOnlyForItsOwnQuestion_andOnlyUnchanged() {
+        var notice = notice(recovered, SECRET);
+        var text = notice.text();
 
-        assertThat(SuccessorNotice.parse(text).succeeds(1, Ancestry.NONE, ADDRESS)).isTrue();
-        assertThat(SuccessorNotice.parse(text).succeeds(1, Ancestry.NONE, "db2:7401")).isFalse();
+        assertThat(notice.isSignedWith(SECRET, new Question("DB1:7401", "a nonce"))).isTrue();
         for (var other :
-                List.of(text.replace(" 5000 ", " 6000 "), "", "HTTP/1.1 400 Bad Request")) {
-            assertThat(SuccessorNotice.parse(other).succeeds(1, Ancestry.NONE, ADDRESS)).isFalse();
+                List.of(new Question("db2:7401", "a nonce"), new Question("db1:7401", "another"))) {
+            assertThat(notice.succeeds(1, Ancestry.NONE, other)).isFalse();
+            assertThat(notice.isSignedWith(SECRET, other)).isFalse();
+        }
+        for (var other :
+                List.of(
+                        text.replace(" 5000 ", " 6000 "),
+                        text.replace(" 7 ", " 8 "),
+                        text.replace(" true ", " false "),
+                        "",
+                        "HTTP/1.1 400 Bad Request from a proxy")) {
+            assertThat(SuccessorNotice.parse(other).succeeds(1, Ancestry.NONE, QUESTION)).isFalse();
+            assertThat(SuccessorNotice.parse(other).isSignedWith(SECRET, QUESTION)).isFalse();
+        }
+    }
+
+    @Test
+    void theClustersId_makesAClaim_butNoProof() {
+        for (var secret : List.of("", ClusterSecret.random())) {
+            var notice = notice(recovered, secret);
+
+            assertThat(notice.succeeds(1, Ancestry.NONE, QUESTION)).isTrue();
+            assertThat(notice.isSignedWith(SECRET, QUESTION)).isFalse();
+            assertThat(notice.isSignedWith("", QUESTION)).isFalse();
         }
     }
 }
