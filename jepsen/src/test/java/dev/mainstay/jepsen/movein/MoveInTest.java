@@ -204,7 +204,7 @@ class MoveInTest {
     }
 
     @Test
-    void theCheck_warnsOfTextThatTheTargetHashesOrFoldsOtherwise() throws Exception {
+    void theCheck_warnsOfTextThatTheTargetHashesOtherwise() throws Exception {
         var move =
                 new Move(
                         "latin",
@@ -220,7 +220,7 @@ class MoveInTest {
                         """);
 
         assertThat(move.succeeds("--check"))
-                .contains("public.by_word: is a hash partition by text", "warning: LC_CTYPE C: ")
+                .contains("public.by_word: is a hash partition by text")
                 .doesNotContain("public.by_number: is a hash partition");
     }
 
@@ -277,6 +277,31 @@ class MoveInTest {
                         "error: table public.prices: has money with 0 decimal places",
                         "error: table public.bytes: has text that cannot be converted")
                 .doesNotContain("error: table public.fine");
+    }
+
+    @Test
+    void aSourceWithLcCtypeC_keepsItsRulesForCase_andATargetWithOthersIsRefused() throws Exception {
+        var move =
+                new Move(
+                        "ascii",
+                        "TEMPLATE template0 LOCALE 'C'",
+                        """
+                        CREATE EXTENSION citext;
+                        CREATE TABLE people (name citext PRIMARY KEY,
+                            loud text GENERATED ALWAYS AS (upper(name)) STORED,
+                            words tsvector GENERATED ALWAYS AS (to_tsvector('simple', name)) STORED);
+                        CREATE UNIQUE INDEX ON people (lower(name));
+                        INSERT INTO people VALUES ('émile'), ('Émile')
+                        """);
+        query(cluster.sqlPort(0), "postgres", "CREATE DATABASE ascii");
+        assertThat(move.fails("--check"))
+                .contains("converts case by LC_CTYPE C.UTF-8, and the source by LC_CTYPE C: ");
+        query(cluster.sqlPort(0), "postgres", "DROP DATABASE ascii (FORCE)");
+
+        assertThat(move.succeeds("--cut-over")).doesNotContain("LC_CTYPE");
+
+        assertThat(move.onTarget("SELECT loud || ' ' || words::text FROM people ORDER BY name"))
+                .containsExactly("ÉMILE 'Émile':1", "éMILE 'émile':1");
     }
 
     @Test

@@ -263,7 +263,8 @@ public final class MoveIn implements AutoCloseable {
         new SourceChecks(source, findings).checkAll(SourceTable.all(source, options.leftOut()));
         if (!hasDatabase()) {
             tryInScratchDatabase(findings);
-        } else if (target.isTrue("SELECT count(*) > 0 " + SourceTable.FROM_RELATIONS)) {
+        } else if (target.isTrue(
+                "SELECT count(*) > 0 " + SourceTable.FROM_RELATIONS + " AND relkind <> 'i'")) {
             // After a finished move these tables are the application's only current data.
             var advice =
                     SourceAccess.isReadOnly(source)
@@ -303,6 +304,7 @@ public final class MoveIn implements AutoCloseable {
 
     /// Creates the roles and the schema in a transaction that the caller must end.
     private void load(SqlConnection into, List<SchemaStep> schema, Findings findings) {
+        SourceLocale.of(source).checkTarget(source, into, findings);
         var steps = new ArrayList<>(RoleSteps.read(source, into, findings));
         steps.addAll(schema);
         for (var name : options.leftOut()) {

@@ -148,15 +148,15 @@ final class ValueChecks {
                     "a new target database gets this locale if Mainstay has it, but ORDER BY and <"
                             + " may differ");
         }
-        if (!locale.isIcu()
-                && source.isTrue(
-                        "SELECT datctype IN ('C', 'POSIX') FROM pg_database"
-                                + " WHERE datname = current_database()")) {
+        var asciiCtype =
+                "SELECT datctype IN ('C', 'POSIX') FROM pg_database WHERE datname ="
+                    + " current_database()";
+        if (locale.isAscii() != source.isTrue(asciiCtype)) {
             findings.warning(
-                    "LC_CTYPE C",
-                    "on the target, upper, lower, ILIKE and citext also know the case of letters"
-                            + " outside ASCII. Such letters can make a unique index stop the copy,"
-                            + " and a generated column differ");
+                    "locale provider builtin",
+                    "on the target, text search and pg_trgm follow its locale "
+                            + locale.ctype()
+                            + ", not the source's LC_CTYPE");
         }
     }
 
