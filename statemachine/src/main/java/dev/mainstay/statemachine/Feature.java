@@ -100,6 +100,10 @@ public enum Feature {
     /// A node asks the leader to lock a row under whichever primary key it has by then.
     FOLLOWING_LOCKS(4, "a lock request that follows its row"),
 
+    /// A node caches weak table locks, names the id of a commit in advance, and asks for locks and
+    /// a read index in one message.
+    COMBINED_LOCK_REQUESTS(4, "a combined lock request"),
+
     /// An enum value keeps its former labels, by which older builds have stored it.
     FORMER_LABELS(4, "RENAME VALUE of an enum whose domain is stored in an array or a row"),
 

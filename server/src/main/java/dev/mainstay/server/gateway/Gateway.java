@@ -8,6 +8,7 @@ import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
@@ -37,6 +38,12 @@ public interface Gateway {
     default void writeEarly(
             Command command, Deadline deadline, Runnable appended, Consumer<Outcome> done) {
         write(command, deadline, done);
+    }
+
+    /// Calls `decided` when this node next applies a command with this id, whichever node has
+    /// proposed it. Returns an action that ends the wait.
+    default Runnable whenApplied(TxnId id, WakeUp<Verdict> decided) {
+        throw new UnsupportedOperationException("there are no other nodes");
     }
 
     /// Limits the total size of the commands pending on this node. A write beyond it is refused.

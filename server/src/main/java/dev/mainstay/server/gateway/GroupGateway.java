@@ -284,6 +284,11 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
+    public Runnable whenApplied(TxnId id, WakeUp<Verdict> decided) {
+        return pending.watchers.add(id, decided);
+    }
+
+    @Override
     public void readAheadElsewhere(Command command, Duration atMost, Runnable done) {
         var own = status().self();
         var others =

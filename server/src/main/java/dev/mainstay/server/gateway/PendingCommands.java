@@ -59,6 +59,8 @@ final class PendingCommands implements AwaitedTransactions {
     private volatile long commandBytesMax = 64L << 20;
 
     private final ConcurrentLinkedQueue<PendingCommand> parked = new ConcurrentLinkedQueue<>();
+    final VerdictWatchers watchers = new VerdictWatchers();
+
     private final Executor eventLoop;
     private final Timers timers;
     private volatile Route route = (_, _) -> false; // volatile: set while the node starts
@@ -215,6 +217,7 @@ final class PendingCommands implements AwaitedTransactions {
 
     @Override
     public void applied(LogPosition at, List<CommandResult> results, List<Runnable> due) {
+        watchers.applied(results);
         var answers = new ArrayList<Answer>();
         if (!byId.isEmpty()) {
             for (var result : results) {

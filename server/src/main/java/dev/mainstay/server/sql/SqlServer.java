@@ -150,7 +150,7 @@ public final class SqlServer implements AutoCloseable {
                                 cluster.reportProgress(
                                         store.replay(), dependencies.isCopying.getAsBoolean()));
         dependencies.remoteSessions.open(
-                service(gateway, dependencies, store, transactions, engine, requests::answer));
+                service(dependencies, store, transactions, engine, requests::answer));
         accounts.open(sessions);
         var others = new CancelForwarder(gateway::membership, identity.member());
         var port = openPort(config, sessions, authenticators, rules, others);
@@ -196,7 +196,6 @@ public final class SqlServer implements AutoCloseable {
     }
 
     private static RemoteSessionService.Service service(
-            Gateway gateway,
             Dependencies dependencies,
             GatewayStore store,
             TransactionManager transactions,
@@ -206,7 +205,7 @@ public final class SqlServer implements AutoCloseable {
                 transactions.locks(),
                 engine::serveSequenceRequest,
                 dependencies.commitAwaited,
-                () -> gateway.store().position().revision(),
+                store.localLog(),
                 store::progress,
                 answers,
                 () -> store.open(Recency.STRICT),

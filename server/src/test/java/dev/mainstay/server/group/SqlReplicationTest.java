@@ -120,7 +120,7 @@ class SqlReplicationTest {
                                 new TransactionManager(store, TempDirectory.SYSTEM).locks(),
                                 question -> question,
                                 () -> {},
-                                () -> member.store().position().revision(),
+                                store.localLog(),
                                 store::progress,
                                 answers,
                                 () -> store.open(Recency.STRICT),

@@ -83,9 +83,9 @@ public final class Transaction {
         this.temp = temp;
         this.heapLimit = heapLimit;
         buffer = new WriteBuffer(temp, heapLimit);
-        number = new TransactionId(store, ids::begin);
         this.session = session;
         this.locks = new OwnedLocks(owners, session.processId(), false, session::deadlockMillis);
+        number = new TransactionId(store, ids::begin, locks::guardedId);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
         privateRanges = new PrivateRanges(store, buffer, heapLimit / 2, ids, locks);
@@ -334,6 +334,7 @@ public final class Transaction {
     /// Sets how fresh later snapshots must be. The default is [Recency#STRICT].
     public void setRecency(Recency recency) {
         this.recency = recency;
+        locks.setUsesCache(recency.isLinearizable());
     }
 
     public Recency recency() {

@@ -17,6 +17,9 @@ final class TransactionId {
     /// Is called with each new id before the id is used.
     private final LongConsumer begun;
 
+    /// Returns an id that the leader of the transaction's locks knows already, or 0.
+    private final LongSupplier guarded;
+
     private long number;
 
     /// Whether the client or the store may know the id.
@@ -25,14 +28,17 @@ final class TransactionId {
     /// The key among the [RunningTransactions] that is still to be deleted, if any.
     private @Nullable Key marker;
 
-    TransactionId(ReplicatedStore store, LongConsumer begun) {
+    TransactionId(ReplicatedStore store, LongConsumer begun, LongSupplier guarded) {
+        this.guarded = guarded;
         this.store = store;
         this.begun = begun;
     }
 
     long get() {
         if (number == 0) {
-            number = store.newId();
+            // A commit under a published id cannot be repeated, so a switchover must hold it back.
+            long known = isPublished ? 0 : guarded.getAsLong();
+            number = known == 0 ? store.newId() : known;
             begun.accept(number);
         }
         return number;

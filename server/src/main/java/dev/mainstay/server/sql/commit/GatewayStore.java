@@ -4,6 +4,7 @@ import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.MemberProgress;
+import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplayControl;
@@ -41,6 +42,7 @@ public final class GatewayStore implements ReplicatedStore {
     private final CommitSender commits;
     private final StandbyWait standbyWait;
     private final LockRecovery recovery;
+    private final GatewayLockSupport lockSupport;
     private final BulkPacing pacing;
     private final IntentCommands intents;
 
@@ -59,6 +61,7 @@ public final class GatewayStore implements ReplicatedStore {
         views = new ReadViews(gateway, link, waits);
         standbyWait = new StandbyWait(gateway, link);
         recovery = new LockRecovery(gateway, formats, link);
+        lockSupport = new GatewayLockSupport(gateway, waits);
         pacing = new BulkPacing(gateway, link, timeout);
         intents = new IntentCommands(gateway, pacing::await, timeout);
         commits = new CommitSender(gateway, formats, waits, pacing, asyncCommits);
@@ -189,7 +192,12 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public LockOwner openRemoteOwner(int session) {
-        return link.newLockOwner(waits.awaitLeader(), session, waits::awaitRevision);
+        return link.newLockOwner(waits.awaitLeader(), session, lockSupport);
+    }
+
+    /// Returns what the locks of other nodes need of this node's log.
+    public RemoteSessionService.LocalLog localLog() {
+        return lockSupport;
     }
 
     @Override

@@ -39,11 +39,7 @@ final class LockRecovery {
     LeaderLink.NodeStatus nodeStatus() {
         var now = gateway.status();
         return new LeaderLink.NodeStatus(
-                now.leader(),
-                now.term(),
-                gateway.store().position().revision(),
-                formats.allows(Feature.LOCK_TERMS),
-                formats.allows(Feature.DEADLOCK_TIMEOUTS));
+                now.leader(), now.term(), gateway.store().position().revision(), formats::allows);
     }
 
     /// Asks all other members to reclaim their locks, and waits for them. Runs on the new leader.

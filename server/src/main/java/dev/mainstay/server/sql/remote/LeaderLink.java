@@ -4,6 +4,8 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.support.Deadline;
 import io.grpc.Channel;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +39,7 @@ public final class LeaderLink implements AutoCloseable {
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
     /// Guarded by `this`, like the next field.
-    private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, false, false);
+    private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, _ -> false);
 
     private Deadline nextRenewal = Deadline.now();
 
@@ -44,14 +47,13 @@ public final class LeaderLink implements AutoCloseable {
     ///
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
-    /// @param hasLockTerms whether the cluster allows `Feature.LOCK_TERMS`
-    /// @param areDeadlockTimeoutsSent whether the cluster allows `Feature.DEADLOCK_TIMEOUTS`
+    /// @param features tests whether the cluster allows a feature
     public record NodeStatus(
-            @Nullable MemberId leader,
-            long term,
-            long revision,
-            boolean hasLockTerms,
-            boolean areDeadlockTimeoutsSent) {}
+            @Nullable MemberId leader, long term, long revision, Predicate<Feature> features) {
+        boolean hasLockTerms() {
+            return features.test(Feature.LOCK_TERMS);
+        }
+    }
 
     public LeaderLink(long group, Function<Member, Channel> channels, Executor eventLoop) {
         this.group = group;
@@ -74,17 +76,18 @@ public final class LeaderLink implements AutoCloseable {
         var now = status.get();
         if (now.term != current.term()) {
             current.retire();
-        } else if (now.hasLockTerms && nextRenewal.hasPassed()) {
+        } else if (now.hasLockTerms() && nextRenewal.hasPassed()) {
             nextRenewal = Deadline.in(RENEWAL);
             current.renewLease(now.revision, false);
+            current.cache.giveBackIdle();
         }
     }
 
     /// Creates an owner in the lock table of `leader`.
     ///
     /// @param session the owner's process id
-    public synchronized LockOwner newLockOwner(Member leader, int session, Visibility visibility) {
-        return new RemoteLockOwner(streamToLeader(leader), session, status.get(), visibility);
+    public synchronized LockOwner newLockOwner(Member leader, int session, LocalStore store) {
+        return new RemoteLockOwner(streamToLeader(leader), session, status.get(), store);
     }
 
     /// Returns the sessions that a session waits for; empty if `leader` does not answer.
@@ -113,10 +116,16 @@ public final class LeaderLink implements AutoCloseable {
         streamToMember(member).call(LinkProtocol.Op.RECOVER, out -> out.int64(term), millis);
     }
 
-    /// Waits until this node has applied a revision.
-    @FunctionalInterface
-    public interface Visibility {
-        void await(long revision);
+    /// What a lock owner needs of its own node.
+    public interface LocalStore {
+        /// Waits until this node has applied a revision.
+        void awaitRevision(long revision);
+
+        /// Returns a new transaction id, or 0 if the node cannot make one yet.
+        long tryNewId();
+
+        /// Returns whether this node has applied a successful commit with this id.
+        boolean hasCommitted(TxnId id);
     }
 
     /// Opens a view of the newest state of `leader`, which the caller closes. Throws
@@ -189,7 +198,7 @@ public final class LeaderLink implements AutoCloseable {
         }
         var next = new LinkStream(group, leader, now.term, eventLoop);
         next.open(channels.apply(leader));
-        if (now.hasLockTerms) {
+        if (now.hasLockTerms()) {
             next.renewLease(now.revision, true);
         }
         stream = next;

@@ -88,7 +88,18 @@ final class LinkProtocol {
         DEADLOCK_TIMEOUT('m'),
 
         /// Locks a row under whichever key it has by then. Needs `Feature.FOLLOWING_LOCKS`.
-        TAKE_FOLLOWING('f');
+        TAKE_FOLLOWING('f'),
+
+        // The following requests need `Feature.COMBINED_LOCK_REQUESTS`.
+
+        /// Asks for a weak table lock that the sender's [LockCache] may keep.
+        CACHE('C'),
+        /// Returns the cached locks of a table, and names the owners that use them.
+        RETURN('R'),
+        /// Like OPEN, with an id under which the owner may commit without GUARD.
+        OPEN_WRITER('W'),
+        /// Like RELEASE, once a commit is applied. There is no response if the commit fails.
+        RELEASE_COMMITTED('F');
 
         final char letter;
 
@@ -111,7 +122,9 @@ final class LinkProtocol {
         /// The responding node is not the leader.
         LOST('l'),
         /// An SQL error follows.
-        FAILED('f');
+        FAILED('f'),
+        /// Not a response: the leader wants the cached locks of the table whose key follows.
+        RECALL('r');
 
         final char letter;
 
@@ -120,7 +133,12 @@ final class LinkProtocol {
         }
 
         static ResponseCode of(int letter) {
-            return letter == DONE.letter ? DONE : letter == LOST.letter ? LOST : FAILED;
+            for (var code : values()) {
+                if (code.letter == letter) {
+                    return code;
+                }
+            }
+            return FAILED;
         }
     }
 

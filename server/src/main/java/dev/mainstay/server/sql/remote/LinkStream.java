@@ -11,6 +11,7 @@ import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
+import dev.mainstay.statemachine.mvcc.Key;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,11 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
 
     /// See [#retire].
     private static final long RETIREMENT_SECONDS = 2;
+
+    /// See [#isLively]. The leader revokes a lease after 5 s of silence.
+    private static final long LIVELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    final LockCache cache = new LockCache(this);
 
     private final long group;
     private final long term;
@@ -53,6 +60,9 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
 
     /// See [Tenure]. Volatile: written by the event loop.
     private volatile long confirmed = -1;
+
+    /// When the last answered [#ping] was sent. Volatile: written by the event loop.
+    private volatile long heardNanos = System.nanoTime();
 
     record Response(ResponseCode code, ByteSource in) {
 
@@ -104,8 +114,23 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
             confirmed = revision;
         }
         var _ =
-                callAsync(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()), 0)
+                ping(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()))
                         .thenRun(() -> confirmed = revision);
+    }
+
+    /// Sends a request whose response counts for [#isLively].
+    CompletableFuture<Response> ping(Op op, Consumer<ByteSink> content) {
+        long sent = System.nanoTime();
+        return callAsync(op, content, 0)
+                .thenApply(response -> {
+                    heardNanos = sent;
+                    return response;
+                });
+    }
+
+    /// Returns whether the leader has heard from this node lately. This is only a hint.
+    boolean isLively() {
+        return System.nanoTime() - heardNanos < LIVELY_NANOS;
     }
 
     boolean isBroken() {
@@ -168,10 +193,30 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         }
     }
 
+    /// Like [#await(CompletableFuture)], but returns null if no response comes in time.
+    static @Nullable Response await(CompletableFuture<Response> awaited, long millis) {
+        try {
+            return checked(awaited.get(millis, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw StatementErrors.terminated();
+        } catch (ExecutionException e) {
+            throw new LostException();
+        } catch (TimeoutException _) {
+            return null;
+        }
+    }
+
+    /// Stops expecting the response to a request.
+    @SuppressWarnings("ReferenceEquality") // a future is equal only to itself
+    void forget(CompletableFuture<Response> awaited) {
+        open.values().removeIf(one -> one == awaited);
+    }
+
     private static Response checked(Response answer) {
         return switch (answer.code) {
             case DONE -> answer;
-            case LOST -> throw new LostException();
+            case LOST, RECALL -> throw new LostException();
             case FAILED -> throw failure(answer.in);
         };
     }
@@ -188,8 +233,11 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     public void onNext(byte[] message) {
         var in = new ByteSource(message);
         var awaited = open.remove(in.varint());
-        if (awaited != null) {
-            awaited.complete(new Response(ResponseCode.of(in.int8()), in));
+        var code = ResponseCode.of(in.int8());
+        if (code == ResponseCode.RECALL) {
+            cache.giveBack(Key.wrap(in.raw(in.remaining())));
+        } else if (awaited != null) {
+            awaited.complete(new Response(code, in));
         }
     }
 

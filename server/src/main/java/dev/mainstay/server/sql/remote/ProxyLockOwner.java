@@ -32,8 +32,7 @@ final class ProxyLockOwner {
     /// Volatile: a request that may wait runs on another thread.
     private volatile long deadlockMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
-    /// `term` and `session` are 0 for a node of an older build. Set before other threads use this
-    /// object.
+    /// `term` and `session` are 0 for a node of an older build. Guarded by `this`.
     private long term;
 
     private int session;
@@ -41,26 +40,57 @@ final class ProxyLockOwner {
     /// Completes when the latest request of [#inTurn] has ended. Belongs to the stream's thread.
     private CompletableFuture<Boolean> lastQueued = CompletableFuture.completedFuture(true);
 
+    /// The id under which the owner may commit without further notice. Guarded by `this`.
+    private @Nullable TxnId commitId;
+
+    /// Ends the wait for the owner's commit. Volatile: the release may come from another thread.
+    private volatile Runnable stopWatching = () -> {};
+
     ProxyLockOwner(LeaderLocks locks) {
         this.locks = locks;
     }
 
-    void describe(long believedTerm, int processId) {
+    synchronized void describe(long believedTerm, int processId) {
         term = believedTerm;
         session = processId;
+    }
+
+    /// Guards an id, at the latest with the next request for a lock.
+    synchronized void expectCommit(TxnId id) {
+        commitId = id;
+    }
+
+    /// Notes how to end the wait for the owner's commit, and ends an earlier wait.
+    void setCommitWatch(Runnable stop) {
+        stopWatching.run();
+        stopWatching = stop;
+    }
+
+    /// Takes over modes of a table from the node's cache, even while a request waits.
+    void inherit(LeaderLocks.Owner cache, Key table, int modes) {
+        create(() -> cache.newSibling(session)).inherit(table, modes);
     }
 
     void setDeadlockTimeout(long millis) {
         deadlockMillis = millis;
     }
 
-    private LeaderLocks.Owner open() {
+    private synchronized LeaderLocks.Owner open() {
         if (isOver) {
             throw new LostException();
         }
+        var current = create(() -> locks.openForeign(term, session));
+        if (commitId != null) {
+            current.commitUnder(commitId);
+            commitId = null;
+        }
+        return current;
+    }
+
+    private synchronized LeaderLocks.Owner create(Supplier<LeaderLocks.Owner> creation) {
         var current = owner;
         if (current == null) {
-            current = locks.openForeign(term, session);
+            current = creation.get();
             owner = current;
             if (isCancelled) {
                 current.cancel();
@@ -164,10 +194,14 @@ final class ProxyLockOwner {
         }
     }
 
-    void release() {
+    /// @param isApplied whether this node is known to have applied the owner's commit
+    void release(boolean isApplied) {
         isOver = true;
+        stopWatching.run();
         var current = owner;
-        if (current != null) {
+        if (current != null && isApplied) {
+            current.releaseApplied();
+        } else if (current != null) {
             current.release();
         }
     }
@@ -176,6 +210,7 @@ final class ProxyLockOwner {
     /// first.
     LeaderLocks.@Nullable Owner end() {
         isOver = true;
+        stopWatching.run();
         use.lock();
         try {
             return owner;

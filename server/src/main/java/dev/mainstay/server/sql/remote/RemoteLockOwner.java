@@ -1,13 +1,14 @@
 package dev.mainstay.server.sql.remote;
 
+import dev.mainstay.server.sql.remote.LeaderLink.LocalStore;
 import dev.mainstay.server.sql.remote.LeaderLink.NodeStatus;
-import dev.mainstay.server.sql.remote.LeaderLink.Visibility;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A lock owner of this node in the lock table of the leader, which is another node.
 ///
+/// The leader learns of the owner with its first request, or when a lock that it has taken from the
+/// [LockCache] is recalled. So a transaction that only reads usually sends nothing.
+///
 /// While the cluster is being upgraded the leader may be of an older build. It then gets only the
 /// messages that it knows: it answers no release, and locks cannot be reclaimed from it.
 final class RemoteLockOwner implements LockOwner {
@@ -29,34 +33,89 @@ final class RemoteLockOwner implements LockOwner {
     private static final long RELEASE_MILLIS = 2_000;
 
     private final LinkStream stream;
-    private final Visibility visibility;
+    private final LocalStore store;
     private final long number;
     private final int session;
     private final boolean isLeaderNew;
     private final boolean sendsDeadlockTimeout;
 
-    /// The `deadlock_timeout` that the leader has for this owner.
+    private final boolean combinesRequests;
+
     private long deadlockMillis = DEFAULT_DEADLOCK_MILLIS;
+
+    /// The `deadlock_timeout` that the leader has for this owner.
+    private long sentDeadlockMillis = DEFAULT_DEADLOCK_MILLIS;
+
+    /// Whether the leader knows this owner. Guarded by the monitor of the stream's cache.
+    private boolean isOpen;
+
+    /// The id that [Op#OPEN_WRITER] has named, or 0.
+    private long commitId;
+
+    /// Whether the leader has answered a request for a lock since, and so guards `commitId`.
+    private boolean isGuarded;
+
+    private boolean isCommitIdUsed;
+
+    /// The last [Op#RELEASE_COMMITTED]. Volatile: any thread may release the owner.
+    private volatile @Nullable Release release;
+
+    private record Release(TxnId commit, CompletableFuture<LinkStream.Response> answer) {}
 
     /// Lock requests that were sent and are not yet awaited, see [#takePipelined].
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
 
-    private record Sent(LockRequest request, CompletableFuture<LinkStream.Response> answer) {}
+    /// @param followsId whether the request was sent after `commitId`
+    private record Sent(
+            LockRequest request,
+            CompletableFuture<LinkStream.Response> answer,
+            boolean followsId) {}
 
     /// The lock being waited for. Volatile, like the next field: other threads read them.
     private volatile @Nullable LockStatus asked;
 
     private volatile boolean isLost;
 
-    RemoteLockOwner(LinkStream stream, int session, NodeStatus status, Visibility visibility) {
+    RemoteLockOwner(LinkStream stream, int session, NodeStatus status, LocalStore store) {
         this.stream = stream;
         this.session = session;
         this.isLeaderNew = status.hasLockTerms();
-        this.sendsDeadlockTimeout = status.areDeadlockTimeoutsSent();
-        this.visibility = visibility;
+        this.sendsDeadlockTimeout = status.features().test(Feature.DEADLOCK_TIMEOUTS);
+        this.combinesRequests = status.features().test(Feature.COMBINED_LOCK_REQUESTS);
+        this.store = store;
         this.number = stream.newNumber();
-        if (isLeaderNew) {
-            sendOneWay(Op.OPEN, out -> out.int64(stream.term()).int64(session));
+    }
+
+    /// Makes this owner known to the leader, unless it is, and returns its number. Any thread.
+    long open() {
+        synchronized (stream.cache) {
+            if (!isOpen && isLeaderNew) {
+                stream.sendOneWay(Op.OPEN, this::describe);
+            }
+            isOpen = true;
+            return number;
+        }
+    }
+
+    private ByteSink describe(ByteSink out) {
+        return out.varint(number).int64(stream.term()).int64(session);
+    }
+
+    /// Tells the leader what it must know before a request for a lock. An owner that locks a row
+    /// will probably commit, and names an id now to save the round trip of [#guard].
+    private void prepare(boolean isForRow) {
+        if (isForRow && combinesRequests && commitId == 0) {
+            commitId = store.tryNewId();
+            if (commitId != 0) {
+                synchronized (stream.cache) {
+                    stream.sendOneWay(Op.OPEN_WRITER, out -> describe(out).int64(commitId));
+                    isOpen = true;
+                }
+            }
+        }
+        if (sendsDeadlockTimeout && deadlockMillis != sentDeadlockMillis) {
+            sentDeadlockMillis = deadlockMillis;
+            sendOneWay(Op.DEADLOCK_TIMEOUT, out -> out.int64(deadlockMillis));
         }
     }
 
@@ -67,9 +126,16 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void setDeadlockTimeout(long millis) {
-        if (sendsDeadlockTimeout && millis != deadlockMillis) {
-            deadlockMillis = millis;
-            sendOneWay(Op.DEADLOCK_TIMEOUT, out -> out.int64(millis));
+        deadlockMillis = millis;
+    }
+
+    @Override
+    public boolean takeCached(LockRequest request) {
+        try {
+            return combinesRequests && stream.cache.take(this, request, store::awaitRevision);
+        } catch (LostException e) {
+            isLost = true;
+            throw e;
         }
     }
 
@@ -79,7 +145,7 @@ final class RemoteLockOwner implements LockOwner {
         if (revision < 0) {
             return false;
         }
-        visibility.await(revision);
+        store.awaitRevision(revision);
         return true;
     }
 
@@ -91,11 +157,11 @@ final class RemoteLockOwner implements LockOwner {
                         LinkProtocol.write(
                                 row, out.int8(mode).int8(isWaiting ? 1 : 0).int64(timeoutNanos));
         var request = new LockRequest(row.key(), mode);
-        var answer = answer(new Sent(request, begin(Op.TAKE_FOLLOWING, fields, 0)));
+        var answer = answer(send(request, Op.TAKE_FOLLOWING, fields));
         if (!answer.flag()) {
             return null;
         }
-        visibility.await(answer.int64());
+        store.awaitRevision(answer.int64());
         return LinkProtocol.rowPosition(answer);
     }
 
@@ -110,25 +176,25 @@ final class RemoteLockOwner implements LockOwner {
                 newest = Math.max(newest, revision);
             }
         }
-        visibility.await(newest);
+        store.awaitRevision(newest);
         return taken;
     }
 
     private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {
-        return new Sent(
+        return send(
                 request,
-                begin(
-                        isLeaderNew ? Op.TAKE_EXACT : Op.TAKE,
-                        out ->
-                                out.int8(
-                                                isLeaderNew
-                                                        ? request.mode()
-                                                        : LinkProtocol.olderMode(request))
-                                        .int8(request.isTable() ? 1 : 0)
-                                        .int8(isWaiting ? 1 : 0)
-                                        .int64(timeoutNanos)
-                                        .raw(request.key().bytes()),
-                        0));
+                isLeaderNew ? Op.TAKE_EXACT : Op.TAKE,
+                out ->
+                        out.int8(isLeaderNew ? request.mode() : LinkProtocol.olderMode(request))
+                                .int8(request.isTable() ? 1 : 0)
+                                .int8(isWaiting ? 1 : 0)
+                                .int64(timeoutNanos)
+                                .raw(request.key().bytes()));
+    }
+
+    private Sent send(LockRequest request, Op op, Consumer<ByteSink> fields) {
+        prepare(LockRequest.isRow(request.key()));
+        return new Sent(request, begin(op, fields), commitId != 0);
     }
 
     /// Waits for a lock. Returns a revision that contains the previous holder's writes, or -1 if
@@ -141,7 +207,9 @@ final class RemoteLockOwner implements LockOwner {
     private ByteSource answer(Sent sent) {
         asked = new LockStatus(session, sent.request, System.currentTimeMillis());
         try {
-            return await(sent.answer).in();
+            var in = await(sent.answer).in();
+            isGuarded |= sent.followsId;
+            return in;
         } finally {
             asked = null;
         }
@@ -163,7 +231,7 @@ final class RemoteLockOwner implements LockOwner {
         while (!inFlight.isEmpty()) {
             revision = Math.max(revision, revision(inFlight.remove()));
         }
-        visibility.await(revision);
+        store.awaitRevision(revision);
     }
 
     private void giveUp() {
@@ -196,6 +264,12 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void reduce(Map<Key, Integer> kept) {
+        synchronized (stream.cache) {
+            stream.cache.reduce(this, kept);
+            if (!isOpen) {
+                return;
+            }
+        }
         if (isLeaderNew) {
             LinkProtocol.encodeLocks(kept)
                     .forEach(piece -> confirm(Op.REDUCE, out -> out.raw(piece)));
@@ -212,7 +286,35 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     @Override
+    public long guardedId() {
+        if (!isGuarded || isCommitIdUsed) {
+            return 0;
+        }
+        isCommitIdUsed = true;
+        return commitId;
+    }
+
+    @Override
+    public void releaseWhenCommitted(TxnId id) {
+        if (combinesRequests) {
+            var earlier = release;
+            if (earlier != null) {
+                stream.forget(earlier.answer);
+            }
+            release =
+                    new Release(
+                            id,
+                            begin(
+                                    Op.RELEASE_COMMITTED,
+                                    out -> out.int64(id.high()).int64(id.low())));
+        }
+    }
+
+    @Override
     public long guard(long id, byte[] descriptor) {
+        if (isGuarded && id == commitId && descriptor.length == 0) {
+            return stream.term();
+        }
         return call(Op.GUARD, out -> out.int64(id).raw(descriptor)).in().int64();
     }
 
@@ -246,6 +348,22 @@ final class RemoteLockOwner implements LockOwner {
     public void release() {
         boolean isAwaited = isLeaderNew && !isLost;
         isLost = true;
+        synchronized (stream.cache) {
+            stream.cache.release(this);
+            if (!isOpen) {
+                return;
+            }
+        }
+        var withCommit = release;
+        if (withCommit != null) {
+            boolean isCommitted =
+                    withCommit.answer.isDone() || store.hasCommitted(withCommit.commit);
+            if (isCommitted && isAwaited && isDone(withCommit.answer)) {
+                return;
+            }
+            stream.forget(withCommit.answer);
+            isAwaited &= !isCommitted;
+        }
         if (isAwaited) {
             confirm(Op.RELEASE, _ -> {});
         } else {
@@ -264,24 +382,30 @@ final class RemoteLockOwner implements LockOwner {
     }
 
     private void sendOneWay(Op op, Consumer<ByteSink> fields) {
-        stream.sendOneWay(op, out -> fields.accept(out.varint(number)));
+        long name = open();
+        stream.sendOneWay(op, out -> fields.accept(out.varint(name)));
     }
 
-    private CompletableFuture<LinkStream.Response> begin(
-            Op op, Consumer<ByteSink> fields, long millis) {
-        return stream.callAsync(op, out -> fields.accept(out.varint(number)), millis);
+    private CompletableFuture<LinkStream.Response> begin(Op op, Consumer<ByteSink> fields) {
+        long name = open();
+        return stream.callAsync(op, out -> fields.accept(out.varint(name)), 0);
     }
 
     private LinkStream.Response call(Op op, Consumer<ByteSink> fields) {
-        return await(begin(op, fields, 0));
+        return await(begin(op, fields));
     }
 
     /// Sends a request that cannot fail, and waits until the leader has done it or is unreachable.
     private void confirm(Op op, Consumer<ByteSink> fields) {
+        var _ = isDone(begin(op, fields));
+    }
+
+    private static boolean isDone(CompletableFuture<LinkStream.Response> release) {
         try {
-            LinkStream.await(begin(op, fields, RELEASE_MILLIS));
+            return LinkStream.await(release, RELEASE_MILLIS) != null;
         } catch (LostException | SqlException _) {
             // The message arrives later, or the leader frees all locks of this link.
+            return false;
         }
     }
 

@@ -9,6 +9,7 @@ import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
+import dev.mainstay.statemachine.mvcc.Key;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -56,7 +57,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
             Executor eventLoop) {
         this.group = group;
         this.service = service;
-        locks = new RemoteNodeLocks(service);
+        locks = new RemoteNodeLocks(service, this::recall);
         this.views = views;
         this.stream = stream;
         this.eventLoop = eventLoop;
@@ -147,6 +148,8 @@ final class RemoteNode implements StreamObserver<byte[]> {
                 contained(number, () -> service.sessions().apply(question));
             }
             case LEASE -> respond(number, () -> locks.renewLease(in));
+            case CACHE -> respond(number, () -> locks.grantToCache(in));
+            case RETURN -> respond(number, () -> locks.takeBack(in));
             case BLOCKERS -> respond(number, () -> blockers((int) in.int64()));
             case RECOVER -> {
                 long term = in.int64();
@@ -158,6 +161,8 @@ final class RemoteNode implements StreamObserver<byte[]> {
                         });
             }
             case OPEN,
+                    OPEN_WRITER,
+                    RELEASE_COMMITTED,
                     TAKE,
                     TAKE_EXACT,
                     TAKE_FOLLOWING,
@@ -173,6 +178,10 @@ final class RemoteNode implements StreamObserver<byte[]> {
                     RELEASE ->
                     respond(number, () -> locks.serve(op, in, work -> later(number, work)));
         }
+    }
+
+    private void recall(Key table) {
+        responses.add(head(0, ResponseCode.RECALL).raw(table.bytes()).toByteArray());
     }
 
     private byte[] blockers(int session) {

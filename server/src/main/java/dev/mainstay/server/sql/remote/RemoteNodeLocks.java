@@ -3,13 +3,17 @@ package dev.mainstay.server.sql.remote;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.server.sql.remote.RemoteSessionService.Service;
 import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.owner.CachedLocks;
+import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +23,26 @@ import org.jspecify.annotations.Nullable;
 final class RemoteNodeLocks {
     private static final byte[] DONE = {1};
 
+    /// The requests that may follow an owner's release by its commit, and must not revive it.
+    private static final Set<Op> AFTER_COMMIT = Set.of(Op.CANCEL, Op.RESUME, Op.DETACH);
+
     private final Service service;
 
-    /// By the numbers that the other node assigns.
-    private final Map<Long, ProxyLockOwner> proxies = new HashMap<>();
+    /// By the numbers that the other node assigns. The thread that releases a committed owner
+    /// removes it.
+    private final Map<Long, ProxyLockOwner> proxies = new ConcurrentHashMap<>();
+
+    private final Consumer<Key> recall;
+
+    /// Null until the other node asks for a lock to cache.
+    private CachedLocks.@Nullable Cache cache;
 
     /// Null until the other node renews its lease, which an older build never does.
     private @Nullable TxnId lease;
 
-    RemoteNodeLocks(Service service) {
+    /// @param recall asks the other node to return the cached locks of a table
+    RemoteNodeLocks(Service service, Consumer<Key> recall) {
+        this.recall = recall;
         this.service = service;
     }
 
@@ -40,14 +55,55 @@ final class RemoteNodeLocks {
         return DONE;
     }
 
+    /// Handles [Op#CACHE].
+    byte[] grantToCache(ByteSource in) {
+        service.commitAwaited().run();
+        long term = in.int64();
+        int mode = in.int8();
+        if (cache == null) {
+            cache = service.locks().openCache(term, recall);
+        }
+        return taken(cache.grant(new LockRequest(Key.wrap(in.raw(in.remaining())), mode)));
+    }
+
+    /// Handles [Op#RETURN].
+    byte[] takeBack(ByteSource in) {
+        if (cache != null) {
+            var table = Key.wrap(in.raw((int) in.varint()));
+            while (in.remaining() > 0) {
+                // An owner whose commit has released it is gone, although its node may not know.
+                var user = proxies.get(in.varint());
+                int modes = (int) in.varint();
+                if (user != null) {
+                    user.inherit(cache.owner(), table, modes);
+                }
+            }
+            cache.takeBack(table);
+        }
+        return DONE;
+    }
+
     /// Handles one request. Returns the response at once where it can, so that this thread decides
     /// the order; otherwise passes the work to `threads` and returns [RemoteNode#DEFERRED].
     byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> threads) {
         long name = in.varint();
+        if (cache != null && AFTER_COMMIT.contains(op) && !proxies.containsKey(name)) {
+            return DONE;
+        }
         var owner = proxy(name);
         Consumer<Supplier<byte[]>> later = work -> threads.accept(owner.inTurn(work));
         switch (op) {
             case OPEN -> owner.describe(in.int64(), (int) in.int64());
+            case OPEN_WRITER -> {
+                owner.describe(in.int64(), (int) in.int64());
+                owner.expectCommit(new TxnId(0, in.int64()));
+            }
+            case RELEASE_COMMITTED -> {
+                Runnable committed = () -> threads.accept(() -> release(name, owner, true));
+                var id = new TxnId(in.int64(), in.int64());
+                owner.setCommitWatch(service.log().whenCommitted(id, committed));
+                return RemoteNode.DEFERRED;
+            }
             case TAKE, TAKE_EXACT -> {
                 return take(owner, op == Op.TAKE_EXACT, in, later);
             }
@@ -63,12 +119,8 @@ final class RemoteNodeLocks {
                 return RemoteNode.DEFERRED;
             }
             case RECLAIM -> {
-                return new byte[] {
-                    (byte)
-                            (owner.reclaim(LinkProtocol.tenure(in), LinkProtocol.decodeLocks(in))
-                                    ? 1
-                                    : 0)
-                };
+                var former = LinkProtocol.tenure(in);
+                return owner.reclaim(former, LinkProtocol.decodeLocks(in)) ? DONE : new byte[] {0};
             }
             case COMMIT_UNDER -> owner.commitUnder(new TxnId(in.int64(), in.int64()));
             case REDUCE -> owner.reduce(LinkProtocol.decodeLocks(in));
@@ -80,13 +132,25 @@ final class RemoteNodeLocks {
             case DETACH -> owner.detach();
             case CANCEL -> owner.cancel();
             case RESUME -> owner.resume();
-            case RELEASE -> {
-                proxies.remove(name);
-                owner.release();
-            }
-            case HELLO, LEASE, SEQUENCE, PROGRESS, SESSIONS, VIEW, BLOCKERS, RECOVER ->
+            case RELEASE -> release(name, owner, false);
+            case HELLO,
+                    LEASE,
+                    CACHE,
+                    RETURN,
+                    SEQUENCE,
+                    PROGRESS,
+                    SESSIONS,
+                    VIEW,
+                    BLOCKERS,
+                    RECOVER ->
                     throw new IllegalArgumentException("not about a lock owner: " + op);
         }
+        return DONE;
+    }
+
+    private byte[] release(long name, ProxyLockOwner owner, boolean isApplied) {
+        owner.release(isApplied);
+        proxies.remove(name);
         return DONE;
     }
 
@@ -133,22 +197,25 @@ final class RemoteNodeLocks {
 
     /// Encodes the response, with a revision that contains the previous holder's writes.
     private byte[] taken(boolean isTaken) {
-        return new ByteSink(9)
-                .int8(isTaken ? 1 : 0)
-                .int64(service.revision().getAsLong())
-                .toByteArray();
+        return new ByteSink(9).int8(isTaken ? 1 : 0).int64(service.log().revision()).toByteArray();
     }
 
     /// Revokes all locks of the other node, which is gone or silent.
     void revoke() {
         proxies.values().forEach(ProxyLockOwner::cancel);
-        var owners =
-                proxies.values().stream()
-                        .map(ProxyLockOwner::end)
-                        .filter(Objects::nonNull)
-                        .toList();
+        var owners = new ArrayList<LeaderLocks.Owner>();
+        proxies.values().stream()
+                .map(ProxyLockOwner::end)
+                .filter(Objects::nonNull)
+                .forEach(owners::add);
+        if (cache != null) {
+            owners.add(cache.owner());
+        }
         if (!owners.isEmpty()) {
             service.locks().revoke(lease, owners);
+        }
+        if (cache != null) {
+            cache.close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.sql.txn.owner.LeaderLocks;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -12,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,6 @@ public final class RemoteSessionService {
     /// @param sequences handles sequence requests
     /// @param commitAwaited called when another node is waiting for this node's commits
     /// @param progress this member's progress
-    /// @param revision the newest revision applied here
     /// @param sessions answers an encoded `MemberRequest`
     /// @param exported finds a snapshot that a local transaction has exported
     /// @param recovery reclaims this node's locks from the leader of a term
@@ -34,12 +33,22 @@ public final class RemoteSessionService {
             LeaderLocks locks,
             UnaryOperator<byte[]> sequences,
             Runnable commitAwaited,
-            LongSupplier revision,
+            LocalLog log,
             MemberProgress.Local progress,
             UnaryOperator<byte[]> sessions,
             Supplier<ReadView> views,
             Function<String, @Nullable ReadView> exported,
             LongConsumer recovery) {}
+
+    /// What the locks of other nodes need of this node's log. No method blocks.
+    public interface LocalLog {
+        /// Returns the newest revision applied here.
+        long revision();
+
+        /// Runs an action, on any thread, once this node has applied a successful commit with this
+        /// id. The action must not block, and may run twice. Returns how to end the wait.
+        Runnable whenCommitted(TxnId id, Runnable action);
+    }
 
     private final long group;
     private final Executor eventLoop;

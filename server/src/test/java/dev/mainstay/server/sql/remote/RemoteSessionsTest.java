@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import dev.mainstay.consensus.Member;
-import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.MemoryServer;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Isolation;
@@ -20,20 +18,13 @@ import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.support.Await;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -44,54 +35,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Two nodes, with the link by which transactions of one take locks on the other.
 class RemoteSessionsTest {
 
-    private static final Member LEADER =
-            new Member(new MemberId("n1", 1), "n1:1", "n1:2", "n1:3", "n1:4");
-
-    private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private final RemoteSessionService remoteSessions = new RemoteSessionService(7, eventLoop);
-    private final Server server =
-            InProcessServerBuilder.forName("route")
-                    .executor(eventLoop)
-                    .addService(remoteSessions.definition())
-                    .build();
-    private final ManagedChannel channel =
-            InProcessChannelBuilder.forName("route").executor(eventLoop).build();
-    private final LeaderLink link = new LeaderLink(7, _ -> channel, eventLoop);
-    private final MemoryReplica first = new MemoryReplica();
-    private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final TransactionManager leader = first.newTransactionManager();
-    private final TransactionManager follower = second.newTransactionManager();
-
-    @BeforeEach
-    void open() throws IOException {
-        server.start();
-        remoteSessions.open(
-                new RemoteSessionService.Service(
-                        leader.locks(),
-                        question -> question,
-                        () -> {},
-                        () -> 0,
-                        (_, _) -> MemberProgress.NONE,
-                        question -> question,
-                        first::open,
-                        leader::exported,
-                        _ -> {}));
-        link.attach(() ->
-                new LeaderLink.NodeStatus(
-                        LEADER.id(),
-                        first.term(),
-                        0,
-                        second.allows(Feature.LOCK_TERMS),
-                        second.allows(Feature.DEADLOCK_TIMEOUTS)));
-        second.setWay(session -> link.newLockOwner(LEADER, session, _ -> {}));
-    }
+    private final LinkedNodes nodes = new LinkedNodes();
+    private final MemoryReplica first = nodes.first;
+    private final MemoryReplica second = nodes.second;
+    private final TransactionManager leader = nodes.leader;
+    private final TransactionManager follower = nodes.follower;
 
     @AfterEach
     void close() throws InterruptedException {
-        link.close();
-        channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
-        server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
-        eventLoop.shutdown();
+        nodes.close();
     }
 
     private static Transaction begin(TransactionManager transactions) {
@@ -329,7 +281,7 @@ class RemoteSessionsTest {
         }
         leader.commit(writer);
 
-        try (var state = link.openView(LEADER)) {
+        try (var state = nodes.link.openView(LinkedNodes.LEADER)) {
             var later = begin(leader);
             later.delete(key(50));
             leader.commit(later);

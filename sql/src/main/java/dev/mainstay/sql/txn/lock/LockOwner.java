@@ -34,6 +34,12 @@ public interface LockOwner {
     /// @param timeoutNanos 0 for no limit
     boolean take(LockRequest request, boolean isWaiting, long timeoutNanos);
 
+    /// Takes a weak table lock from the cache of this node, and asks the leader only to fill that
+    /// cache. Returns false if the caller must use [#take].
+    default boolean takeCached(LockRequest request) {
+        return false;
+    }
+
     /// Like [#take], for a row under whichever key it has when the lock is granted: see
     /// [FollowingRequests]. Returns where the row is locked, or null if it is not free.
     @Nullable RowPosition takeFollowing(
@@ -71,6 +77,16 @@ public interface LockOwner {
     /// @param descriptor the key of a table descriptor that needs a new revision (see
     ///   `DescriptorRenewals`); else empty
     long guard(long number, byte[] descriptor);
+
+    /// Returns a new transaction id for which [#guard] needs no round trip, or 0 if there is none.
+    /// No id is returned twice.
+    default long guardedId() {
+        return 0;
+    }
+
+    /// Has a remote leader release the locks as soon as it has applied this commit, and not if the
+    /// commit fails. The caller must still call [#release].
+    default void releaseWhenCommitted(TxnId id) {}
 
     /// Like [#guard], for a commit whose log id differs from the transaction's id.
     void commitUnder(TxnId id);

@@ -107,6 +107,22 @@ public record LockRequest(Key key, int mode) {
         return isTable() && mode == TableLockMode.ACCESS_SHARE;
     }
 
+    /// Whether this is a table lock that readers and writers share. Another node may cache it.
+    public boolean isWeak() {
+        return isTable() && mode <= TableLockMode.ROW_EXCLUSIVE;
+    }
+
+    /// Whether the request conflicts with a weak lock.
+    public boolean isStrong() {
+        return isTable() && mode >= TableLockMode.SHARE;
+    }
+
+    /// Whether the request must wait for another owner that holds these modes of a key.
+    public boolean conflictsWith(Key locked, int modes) {
+        return (conflicts() & modes) != 0
+                && (key.equals(locked) || (isWaitForHolders() && key.equals(anyTableOf(locked))));
+    }
+
     /// Whether the request only waits for the present holders: see [TableLockMode#AWAIT_WRITERS].
     public boolean isWaitForHolders() {
         return isTable() && mode >= TableLockMode.AWAIT_WRITERS;

@@ -253,7 +253,7 @@ public final class LockTable {
         return new SqlException(SqlState.QUERY_CANCELED, "canceling statement due to user request");
     }
 
-    private static SqlException timedOut() {
+    public static SqlException timedOut() {
         return new SqlException(
                 SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
     }
@@ -343,6 +343,17 @@ public final class LockTable {
                 queue.add(to, modes);
             }
             wake(queue);
+        });
+    }
+
+    /// Gives an owner modes of a table that a node's cache holds, and so are free.
+    public void addHolder(Owner owner, Key table, int modes) {
+        change(() -> {
+            if (!owner.isReleased) {
+                var queue = completeQueue(table);
+                owner.held.add(queue);
+                queue.add(owner, modes);
+            }
         });
     }
 

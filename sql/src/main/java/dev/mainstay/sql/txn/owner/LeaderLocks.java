@@ -7,6 +7,7 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
@@ -19,11 +20,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,7 @@ public final class LeaderLocks {
     private final LockTable table;
     private final FollowingRequests following;
     private final DescriptorRenewals renewals;
+    private final CachedLocks cached = new CachedLocks();
 
     /// The ids of other nodes' open transactions that write to the log.
     private final Set<Long> foreign = ConcurrentHashMap.newKeySet();
@@ -82,7 +86,7 @@ public final class LeaderLocks {
         NONE,
         /// Transactions that have not begun to write wait.
         DRAINING,
-        /// Commits wait too.
+        /// Commits that call [Owner#guard] wait too.
         SEALED
     }
 
@@ -214,6 +218,13 @@ public final class LeaderLocks {
         return new Owner(enter(term == 0 || term == now ? now : 0), session, true);
     }
 
+    /// Creates the cache of weak table locks of another node, as [#openForeign] creates an owner.
+    ///
+    /// @param recall asks the node to return a table's locks, and must not block
+    public CachedLocks.Cache openCache(long term, Consumer<Key> recall) {
+        return cached.open(openForeign(term, 0), recall);
+    }
+
     /// Whether the transaction with this id is still running on another node.
     public boolean isForeign(long id) {
         return foreign.contains(id);
@@ -230,6 +241,7 @@ public final class LeaderLocks {
 
     /// See [LockTable#list].
     List<LockStatus> list(IntPredicate sessions) {
+        cached.recallAll(store.term());
         return table.list(sessions);
     }
 
@@ -240,13 +252,16 @@ public final class LeaderLocks {
     /// @param lease see [LockOwner.Tenure]; null for a node of an older build
     public void revoke(@Nullable TxnId lease, Collection<Owner> owners) {
         renewals.forget();
-        boolean isLeaseOver = false;
-        for (var owner : owners) {
-            if (lease != null && !isLeaseOver && !owner.isLost()) {
-                Annulment.await(store, lease, owner);
-                isLeaseOver = true;
+        var live = owners.stream().filter(owner -> !owner.isLost()).findAny();
+        if (lease != null && live.isPresent()) {
+            Annulment.await(store, lease, live.get());
+        }
+        // Every open writer has an id. Together they need few entries of the log.
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var owner : owners) {
+                owner.guarded.forEach(
+                        id -> threads.execute(() -> Annulment.await(store, id, owner)));
             }
-            owner.guarded.forEach(id -> Annulment.await(store, id, owner));
         }
         owners.forEach(Owner::release);
     }
@@ -288,7 +303,27 @@ public final class LeaderLocks {
                 pause();
             }
             checkNotLost();
-            return acquire(request, isWaiting, timeoutNanos);
+            if (!request.isStrong()) {
+                return acquire(request, isWaiting, timeoutNanos);
+            }
+            return cached.take(
+                    request,
+                    term.number,
+                    isWaiting,
+                    timeoutNanos,
+                    this::checkWanted,
+                    left -> acquire(request, isWaiting, left));
+        }
+
+        /// Creates another owner of this owner's node, in the same term.
+        public Owner newSibling(int session) {
+            return new Owner(term, session, isForeign);
+        }
+
+        /// Makes this owner a holder of the modes that it has taken from its node's cache.
+        public void inherit(Key locked, int modes) {
+            isWriting |= modes != 1 << TableLockMode.ACCESS_SHARE;
+            table.addHolder(owner, locked, modes);
         }
 
         @Override
@@ -301,9 +336,7 @@ public final class LeaderLocks {
         /// Takes a lock without waiting. Returns false if it would have to wait for anything.
         public boolean takeNow(LockRequest request) {
             checkNotLost();
-            return !isHeldBack(request)
-                    && !request.isWaitForHolders()
-                    && acquire(request, false, 0);
+            return !isHeldBack(request) && !request.isStrong() && acquire(request, false, 0);
         }
 
         private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
@@ -329,9 +362,13 @@ public final class LeaderLocks {
                             && term.number != LockTable.EVERY_TERM);
         }
 
-        private void pause() {
+        private void checkWanted() {
             checkNotLost();
             table.check(owner);
+        }
+
+        private void pause() {
+            checkWanted();
             try {
                 if (term.grace.getCount() == 0) {
                     LockSupport.parkNanos(TURN_NANOS);
@@ -446,6 +483,11 @@ public final class LeaderLocks {
         @Override
         public void release() {
             showCommits();
+            releaseApplied();
+        }
+
+        /// Like [#release], once this node has applied the owner's commit.
+        public void releaseApplied() {
             try {
                 following.moveWaitersOf(owner);
             } finally {

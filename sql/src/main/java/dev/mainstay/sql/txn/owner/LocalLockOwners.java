@@ -4,7 +4,10 @@ import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.sql.txn.store.TransactionStatus;
+import dev.mainstay.statemachine.command.TxnId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +56,12 @@ public final class LocalLockOwners {
         }
         long term = store.term();
         return term == 0 ? store.openRemoteOwner(session) : locks.open(term, session);
+    }
+
+    /// Returns whether the log has accepted a commit. Fails with 57P03 if there is no leader.
+    boolean hasCommitted(TxnId id) {
+        store.open(Recency.STRICT).close();
+        return store.status(id) == TransactionStatus.COMMITTED;
     }
 
     void add(OwnedLocks owner) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowPosition;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
@@ -49,6 +50,11 @@ public final class OwnedLocks {
     private @Nullable LockOwner pendingAt;
 
     private long timeoutNanos;
+    private boolean usesCache;
+
+    /// The commit with which a remote leader releases the locks. Volatile: written by the session's
+    /// thread.
+    private volatile @Nullable TxnId releasingCommit;
 
     /// The id of the load if the transaction stores rows ahead of its commit, else 0.
     private long announced;
@@ -84,6 +90,12 @@ public final class OwnedLocks {
     /// Sets `lock_timeout` for later waits; 0 for no limit.
     public void setTimeoutMillis(long millis) {
         timeoutNanos = LockTable.nanos(millis);
+    }
+
+    /// Sets whether weak table locks may come from this node's cache. Such a lock does not bring
+    /// the node up to date with the leader, as others do.
+    public void setUsesCache(boolean usesCache) {
+        this.usesCache = usesCache;
     }
 
     /// Clears an earlier cancellation, so that the new statement can wait for locks.
@@ -127,12 +139,19 @@ public final class OwnedLocks {
         return atLeader(present -> {
             checkKept(!request.isForReading());
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
-            boolean isTaken = present.take(request, wait == LockWait.BLOCK, timeoutNanos);
+            boolean isTaken =
+                    (isCacheable(request) && present.takeCached(request))
+                            || present.take(request, wait == LockWait.BLOCK, timeoutNanos);
             if (isTaken) {
                 record(present, List.of(request));
             }
             return isTaken;
         });
+    }
+
+    /// The leader would refuse to cache a table on which this owner has a strong lock.
+    private boolean isCacheable(LockRequest request) {
+        return usesCache && request.isWeak() && modes(request.key()) < 1 << TableLockMode.SHARE;
     }
 
     /// See [LockOwner#takeFollowing].
@@ -279,12 +298,14 @@ public final class OwnedLocks {
 
     /// Prepares a commit: ensures that the transaction and its session hold all their locks at one
     /// leader, which will annul the commit before it revokes them. Returns the term that the commit
-    /// must name, or 0 if there are no locks.
+    /// must name, or 0 if there are no locks. If the commit succeeds, a remote leader releases the
+    /// transaction's locks at once.
     ///
     /// @param advisory the session's locks
     /// @param commit the commit's id in the log, which differs from `number` if there is an
     ///   idempotency key
     public long lockTerm(OwnedLocks advisory, long number, TxnId commit) {
+        releasingCommit = null;
         if (owner == null && advisory.owner == null) {
             return 0;
         }
@@ -299,8 +320,18 @@ public final class OwnedLocks {
             if (term != other.tenure().term() || other.isLost() || present.isLost()) {
                 throw new LostException();
             }
+            if (present.tenure().lease() != null) {
+                releasingCommit = commit;
+                present.releaseWhenCommitted(commit);
+            }
             return term;
         });
+    }
+
+    /// See [LockOwner#guardedId].
+    public long guardedId() {
+        var present = owner;
+        return present == null ? 0 : present.guardedId();
     }
 
     /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing.
@@ -356,13 +387,16 @@ public final class OwnedLocks {
 
     /// Replaces a lost owner by one at the current leader, unless another thread already has.
     private void moveFrom(@Nullable LockOwner former) {
+        // The former leader may have passed the locks of a committed transaction on.
+        var commit = releasingCommit;
+        boolean isCommitted = commit != null && owners.hasCommitted(commit);
         var next = owners.open(session, isOnNode);
         mutex.lock();
         try {
             if (Objects.equals(former, owner)) {
                 if (former == null) {
                     owners.add(this);
-                } else {
+                } else if (!isCommitted) {
                     reclaim(former, next);
                 }
                 owner = next;
@@ -487,6 +521,7 @@ public final class OwnedLocks {
         }
         held.clear();
         held.forgetMarks();
+        releasingCommit = null;
         loss = Loss.NONE;
     }
 }

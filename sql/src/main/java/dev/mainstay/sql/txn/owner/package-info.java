@@ -3,7 +3,7 @@
 ///
 /// - One owner: [HeldLocks], [SessionLocks], [LeaderRetry].
 /// - All owners of the node: [LocalLockOwners], [LoadedKeys].
-/// - The leader's side: [Annulment], [DescriptorRenewals].
+/// - The leader's side: [CachedLocks], [Annulment], [DescriptorRenewals].
 @NullMarked
 package dev.mainstay.sql.txn.owner;
 

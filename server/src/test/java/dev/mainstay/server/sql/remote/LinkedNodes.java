@@ -1,0 +1,116 @@
+package dev.mainstay.server.sql.remote;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.TransactionStatus;
+import dev.mainstay.statemachine.command.TxnId;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/// A leader and a follower over one store in memory, with the link by which the follower's
+/// transactions take their locks.
+final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.LocalLog {
+    static final Member LEADER = new Member(new MemberId("n1", 1), "n1:1", "n1:2", "n1:3", "n1:4");
+
+    final MemoryReplica first = new MemoryReplica();
+    final MemoryReplica second = new MemoryReplica(first).standby();
+    final TransactionManager leader = first.newTransactionManager();
+    final TransactionManager follower = second.newTransactionManager();
+    final LeaderLink link;
+
+    private final ExecutorService leaderLoop = Executors.newSingleThreadExecutor();
+    private final ExecutorService followerLoop = Executors.newSingleThreadExecutor();
+    private final Server server;
+    private final ManagedChannel channel;
+
+    LinkedNodes() {
+        var remoteSessions = new RemoteSessionService(7, leaderLoop);
+        remoteSessions.open(
+                new RemoteSessionService.Service(
+                        leader.locks(),
+                        question -> question,
+                        () -> {},
+                        this,
+                        (_, _) -> MemberProgress.NONE,
+                        question -> question,
+                        first::open,
+                        leader::exported,
+                        _ -> {}));
+        var name = InProcessServerBuilder.generateName();
+        try {
+            server =
+                    InProcessServerBuilder.forName(name)
+                            .executor(leaderLoop)
+                            .addService(remoteSessions.definition())
+                            .build()
+                            .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        channel = InProcessChannelBuilder.forName(name).executor(followerLoop).build();
+        link = new LeaderLink(7, _ -> channel, followerLoop);
+        link.attach(() -> new LeaderLink.NodeStatus(LEADER.id(), first.term(), 0, second::allows));
+        second.setWay(session -> link.newLockOwner(LEADER, session, this));
+    }
+
+    /// Keeps the follower from sending and receiving, until the returned action runs.
+    Runnable pauseFollower() {
+        var resumed = new CountDownLatch(1);
+        var _ = followerLoop.submit(() -> resumed.await(1, TimeUnit.MINUTES));
+        return resumed::countDown;
+    }
+
+    @Override
+    public void awaitRevision(long revision) {
+        // The nodes share their store.
+    }
+
+    @Override
+    public long tryNewId() {
+        return second.newId();
+    }
+
+    @Override
+    public boolean hasCommitted(TxnId id) {
+        return first.status(id) == TransactionStatus.COMMITTED;
+    }
+
+    @Override
+    public long revision() {
+        return 0;
+    }
+
+    @Override
+    public Runnable whenCommitted(TxnId id, Runnable action) {
+        var isStopped = new AtomicBoolean();
+        Thread.startVirtualThread(() -> {
+            while (!isStopped.get() && first.status(id) == null) {
+                LockSupport.parkNanos(100_000);
+            }
+            if (!isStopped.get() && hasCommitted(id)) {
+                action.run();
+            }
+        });
+        return () -> isStopped.set(true);
+    }
+
+    void close() throws InterruptedException {
+        link.close();
+        channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
+        server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
+        leaderLoop.shutdown();
+        followerLoop.shutdown();
+    }
+}
