@@ -45,6 +45,16 @@ class ReturningNodesTest {
         assertThat(old.journal()).doesNotContain("ready to accept");
     }
 
+    /// Goes on with the old cluster, as the message of its nodes says.
+    private static void undoStop(List<ServerProcess> old) throws IOException {
+        for (var node : old) {
+            var marker = node.directory().resolve("superseded");
+            assertThat(node.journal()).contains("delete " + marker);
+            Files.delete(marker);
+            node.start();
+        }
+    }
+
     @Test
     void aRestoreAtAMembersAddress_stopsTheOldNodes_unlessTheyHaveServedAllAlong()
             throws IOException {
@@ -98,13 +108,7 @@ class ReturningNodesTest {
         restored.kill();
         assertStaysDown(first, restored);
 
-        // The message says how to go on with the old cluster.
-        for (var node : old) {
-            var marker = node.directory().resolve("superseded");
-            assertThat(node.journal()).contains("delete " + marker);
-            Files.delete(marker);
-            node.start();
-        }
+        undoStop(old);
         first.write(2);
         old.forEach(ServerProcess::kill);
 
