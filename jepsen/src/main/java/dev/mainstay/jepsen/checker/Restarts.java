@@ -26,7 +26,8 @@ final class Restarts {
                     "clock",
                     "slow",
                     "transfer",
-                    "archive");
+                    "archive",
+                    "setting");
 
     private final List<Op> faults;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.cluster;
 
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -19,15 +20,28 @@ public final class NodeSql {
     ///
     /// @param endpoint the node's gRPC address
     public static Optional<String> value(String endpoint, String query) {
-        var url =
-                "jdbc:postgresql://%s/postgres?user=postgres&connectTimeout=2&socketTimeout=5"
-                        .formatted(address(endpoint));
-        try (var connection = DriverManager.getConnection(url);
+        try (var connection = connect(endpoint);
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery(query)) {
             return rows.next() ? Optional.ofNullable(rows.getString(1)) : Optional.empty();
         } catch (SQLException e) {
             return Optional.empty();
         }
+    }
+
+    /// Runs a statement that returns no rows.
+    ///
+    /// @param endpoint the node's gRPC address
+    public static void execute(String endpoint, String text) throws SQLException {
+        try (var connection = connect(endpoint);
+                var statement = connection.createStatement()) {
+            statement.execute(text);
+        }
+    }
+
+    private static Connection connect(String endpoint) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://%s/postgres?user=postgres&connectTimeout=2&socketTimeout=5"
+                        .formatted(address(endpoint)));
     }
 }

@@ -4,7 +4,6 @@ import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.arena.ArenaBuilder;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
 import dev.mainstay.jepsen.cluster.arena.RunResources;
-import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.nemesis.Disks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /// The emulated disks and clocks of one cluster's nodes. Thread-safe.
@@ -74,8 +74,14 @@ public final class EmulatedDevices {
 
     /// Configures an arena, before it starts, to use emulated disks and clocks.
     public static void under(ArenaBuilder plan, Names names) {
+        under(plan, names, _ -> {});
+    }
+
+    /// @param setClocks runs before the first node starts
+    public static void under(ArenaBuilder plan, Names names, Consumer<NodeClocks> setClocks) {
         under(
                 plan,
+                setClocks,
                 (folder, arena, controls) ->
                         new EmulatedPower(folder, arena::directory, names, controls));
     }
@@ -86,6 +92,7 @@ public final class EmulatedDevices {
         var disks = new AtomicReference<LoopDisks>();
         under(
                 plan,
+                _ -> {},
                 (folder, arena, _) -> {
                     disks.set(LoopDisks.make(folder, arena.size(), arena.resources()));
                     return disks.get();
@@ -93,10 +100,11 @@ public final class EmulatedDevices {
         plan.dataDirectory(node -> disks.get().directory(node));
     }
 
-    private static void under(ArenaBuilder plan, Powers powers) {
+    private static void under(ArenaBuilder plan, Consumer<NodeClocks> setClocks, Powers powers) {
         var emulation = new AtomicReference<EmulatedDevices>();
         plan.disks(arena -> {
             emulation.set(of(arena, powers));
+            setClocks.accept(emulation.get().clocks());
             return Optional.of(emulation.get().disks());
         });
         plan.clocks(_ -> Optional.of(emulation.get().clocks()));
@@ -119,7 +127,7 @@ public final class EmulatedDevices {
         return disks;
     }
 
-    public Clocks clocks() {
+    public NodeClocks clocks() {
         return clocks;
     }
 

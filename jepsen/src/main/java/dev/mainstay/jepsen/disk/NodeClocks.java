@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Wall clocks that the shim shifts. Thread-safe, but only one thread at a time may change a node's
-/// clock.
+/// Clocks that the shim shifts or slows. Thread-safe, but only one thread at a time may change a
+/// node's clock.
 ///
 /// Times that come from the kernel, such as file times, are not shifted. Neither are waits for a
 /// wall clock deadline that have already begun.
@@ -33,6 +33,17 @@ public final class NodeClocks implements Clocks {
     /// Returns the environment that gives a process this node's clock.
     public Map<String, String> environment(int node) throws IOException {
         return controls.get(node).environment(Shim.library());
+    }
+
+    /// Slows the monotonic clock of the node's future processes, so that true time runs `percent`
+    /// faster. The wall clock is as slow, but is set right every ten seconds.
+    public void slow(int node, int percent) {
+        controls.get(node).set(Slot.SLOWNESS_PERCENT, percent);
+    }
+
+    @Override
+    public int slownessPercent() {
+        return controls.stream().mapToInt(c -> (int) c.get(Slot.SLOWNESS_PERCENT)).max().orElse(0);
     }
 
     @Override

@@ -34,6 +34,7 @@ final class ShimControl {
         CLOCK_OFFSET_NS(3),
         CLOCK_RATE_PPM(4),
         CLOCK_EPOCH_NS(5),
+        SLOWNESS_PERCENT(6),
         SYNCS(16),
         WRITES(17),
         SLOWED(18),

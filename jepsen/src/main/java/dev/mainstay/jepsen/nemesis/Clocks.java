@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.nemesis;
 import java.io.IOException;
 import java.time.Duration;
 
-/// The nodes' wall clocks. Monotonic clocks are left alone.
+/// The nodes' clocks. Faults move only the wall clocks; a monotonic clock keeps its rate.
 public interface Clocks {
 
     /// Offsets the node's wall clock forward or back. An offset of zero heals the fault.
@@ -16,4 +16,8 @@ public interface Clocks {
     /// Returns the wall clock that the node's process sees, minus the suite's. This is the evidence
     /// for a clock fault.
     Duration offset(int node) throws IOException;
+
+    /// Returns by how many percent true time runs faster than the slowest monotonic clock. No
+    /// monotonic clock runs faster than true time.
+    int slownessPercent();
 }

@@ -9,6 +9,13 @@ public interface Links {
     /// Blocks the traffic from `from` to `to`. The opposite direction is a separate link.
     void cut(int from, int to) throws IOException;
 
+    /// Returns whether these links support [#refuse].
+    boolean canRefuse();
+
+    /// Ends the connections that `from` has opened to `to`, and refuses new ones. To `from` it
+    /// looks as if the process of `to` had exited.
+    void refuse(int from, int to) throws IOException;
+
     /// Delays the traffic on a link.
     ///
     /// @param jitter the maximum of a uniformly random extra delay

@@ -15,7 +15,8 @@ public final class Nemeses {
         this.all = List.copyOf(all);
     }
 
-    /// Returns all built-in nemeses, which act on processes, links, disks, clocks and the archive.
+    /// Returns all built-in nemeses, which act on processes, links, disks, clocks, the archive and
+    /// a setting.
     public static Nemeses standard() {
         return new Nemeses(
                 Stream.of(
@@ -29,7 +30,8 @@ public final class Nemeses {
                                 DiskFaults.all(),
                                 PowerLosses.all(),
                                 ClockFaults.all(),
-                                ArchiveOutages.all())
+                                ArchiveOutages.all(),
+                                ReadLeaseChanges.all())
                         .flatMap(List::stream)
                         .toList());
     }

@@ -36,6 +36,11 @@ final class Partitions {
                                     "n%d, the leader, is alone".formatted(leader));
                         }),
                 partition(
+                                "refused",
+                                "the leader lives, but its connections end and are refused",
+                                Partitions::refused)
+                        .unless(Partitions::cannotRefuse),
+                partition(
                         "minority",
                         "a minority by chance and the majority do not reach each other",
                         Partitions::minority),
@@ -85,6 +90,28 @@ final class Partitions {
         return arena.voters() < FOR_RINGS
                 ? Optional.of("needs %d nodes".formatted(FOR_RINGS))
                 : LinkFaults.noLinks(arena);
+    }
+
+    private static Optional<String> cannotRefuse(Arena arena) {
+        return arena.links().filter(links -> !links.canRefuse()).isPresent()
+                ? Optional.of("needs --mode relay")
+                : LinkFaults.noLinks(arena);
+    }
+
+    /// Makes the followers take a living leader for dead. They elect another at once, while the old
+    /// leader still holds its read lease and serves its clients.
+    private static Fault refused(Arena arena, RandomGenerator random)
+            throws IOException, InterruptedException {
+        int leader = ArenaQueries.leader(arena, random);
+        // A follower probes the leader's port as soon as the leader's connection to it ends.
+        var wires = new ArrayList<>(LinkEnds.where(arena.size(), (_, to) -> to == leader));
+        wires.addAll(LinkEnds.where(arena.size(), (from, _) -> from == leader));
+        return LinkFault.begin(
+                arena,
+                wires,
+                List.of(leader),
+                "n%d, the leader, and the others refuse each other".formatted(leader),
+                (links, wire) -> links.refuse(wire.from(), wire.to()));
     }
 
     private static Fault minority(Arena arena, RandomGenerator random) throws IOException {

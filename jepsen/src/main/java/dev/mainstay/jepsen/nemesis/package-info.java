@@ -4,7 +4,7 @@
 /// - What faults act on: [Arena], [Links], [Disks], [Clocks].
 /// - Scheduling: [Nemeses], [FaultRound], [FaultPace], [Repair].
 /// - Process faults: [Kills], [Pauses], [PowerLosses], [LeftBehind], [OperatorFaults],
-///   [LeaderTransfers].
+///   [LeaderTransfers], [ReadLeaseChanges].
 /// - Network and device faults: [Partitions], [LinkFaults], [DiskFaults], [ClockFaults],
 ///   [ArchiveOutages].
 @NullMarked

@@ -4,6 +4,7 @@ import dev.mainstay.client.Database;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.jepsen.history.Recorder;
 import dev.mainstay.jepsen.nemesis.Arena;
+import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.workload.WorkloadTarget;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,8 @@ final class Clients implements AutoCloseable {
                 plan.prefix(),
                 call,
                 plan.timing().total(),
-                arena.archive());
+                arena.archive(),
+                arena.clocks().map(Clocks::slownessPercent).orElse(0));
     }
 
     Database database() {

@@ -36,7 +36,7 @@ final class DryRunArena {
                             case "archive" -> Optional.of(new ArchiveFolder(Path.of("archive")));
                             case "hasProcesses" -> true;
                             case "links" ->
-                                    Optional.of(imagined(Links.class, DryRunArena::nothing));
+                                    Optional.of(imagined(Links.class, DryRunArena::ofRelays));
                             case "disks" -> only(hasEmulation, Disks.class);
                             case "clocks" -> only(hasEmulation, Clocks.class);
                             default -> nothing(method);
@@ -49,6 +49,10 @@ final class DryRunArena {
 
     private interface Answers {
         Object to(String method);
+    }
+
+    private static Object ofRelays(String method) {
+        return method.equals("canRefuse") ? true : nothing(method);
     }
 
     private static Object nothing(String method) {

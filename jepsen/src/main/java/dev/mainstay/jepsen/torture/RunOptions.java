@@ -18,7 +18,9 @@ import java.util.TreeMap;
 /// @param nodes the number of voters
 /// @param cascading the number of cascading replicas
 /// @param endpoints the addresses of a user's cluster; empty for a disposable cluster
-/// @param settings the nodes' settings
+/// @param latencyMillis the one-way delay between nodes
+/// @param clockDriftPercent how much faster all other monotonic clocks run than [#slowNode]'s
+/// @param settings the nodes' settings, and perhaps the cluster's `ha.read_leases`
 /// @param folder the run's folder
 record RunOptions(
         List<String> workloads,
@@ -30,6 +32,8 @@ record RunOptions(
         int cascading,
         List<String> endpoints,
         Wires wires,
+        int latencyMillis,
+        int clockDriftPercent,
         Optional<PlantedBug> mutant,
         Map<String, String> settings,
         Path folder) {
@@ -43,6 +47,11 @@ record RunOptions(
 
     boolean isOwnCluster() {
         return endpoints.isEmpty();
+    }
+
+    /// Returns the voter whose monotonic clock `--clock-drift` slows.
+    int slowNode() {
+        return Math.floorMod(seed, nodes);
     }
 
     RunPlan.Timing timing() {
@@ -63,6 +72,12 @@ record RunOptions(
                 words.add("--cascading " + cascading);
             }
             words.add("--mode " + modeName());
+            if (latencyMillis > 0) {
+                words.add("--latency " + latencyMillis);
+            }
+            if (clockDriftPercent > 0) {
+                words.add("--clock-drift " + clockDriftPercent);
+            }
         } else {
             words.add("--endpoints " + String.join(",", endpoints));
         }

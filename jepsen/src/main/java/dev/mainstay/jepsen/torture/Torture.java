@@ -11,6 +11,7 @@ import dev.mainstay.jepsen.mutant.PlantedBug;
 import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.Nemeses;
 import dev.mainstay.jepsen.nemesis.Nemesis;
+import dev.mainstay.jepsen.nemesis.ReadLeaseChanges;
 import dev.mainstay.jepsen.report.ScopedVerdict;
 import dev.mainstay.jepsen.workload.Workload;
 import dev.mainstay.jepsen.workload.Workloads;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,12 +102,18 @@ final class Torture {
             throws IOException, InterruptedException, Refused {
         var plan = LocalArena.builder().nodes(options.nodes()).wires(options.wires());
         plan.cascading(options.cascading());
-        options.settings().forEach(plan::setting);
+        plan.latency(Duration.ofMillis(options.latencyMillis()));
+        var settings = new HashMap<>(options.settings());
+        var readLeases = settings.remove(ReadLeaseChanges.SETTING);
+        settings.forEach(plan::setting);
         if (options.workloads().contains(Workloads.ARCHIVE)) {
             plan.archive(ArchiveFolder.create(options.folder().resolve("archive")));
         }
         if (DryRunArena.withoutEmulation().isEmpty()) {
-            EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
+            EmulatedDevices.under(
+                    plan,
+                    EmulatedDevices.Names.ORDERED,
+                    clocks -> clocks.slow(options.slowNode(), options.clockDriftPercent()));
         }
         if (options.mutant().isPresent()) {
             var classes = options.folder().resolve("mutant");
@@ -122,7 +130,14 @@ final class Torture {
                         workloads,
                         Nemeses.standard().named(options.nemeses()),
                         ExternalClusterKeys.ROOT);
-        return closing(plan.start(), arena -> run(arena, task));
+        return closing(
+                plan.start(),
+                arena -> {
+                    if (readLeases != null) {
+                        ReadLeaseChanges.set(arena, readLeases);
+                    }
+                    return run(arena, task);
+                });
     }
 
     interface Job {
@@ -260,6 +275,9 @@ final class Torture {
         facts.put("workloads", String.join(",", options.workloads()));
         facts.put("nemeses", String.join(",", options.nemeses()));
         options.mutant().ifPresent(mutant -> facts.put("mutant", mutant.name()));
+        if (options.clockDriftPercent() > 0) {
+            facts.put("slow clock", "n" + options.slowNode());
+        }
         facts.put("settings", options.settings().toString());
         facts.put("replay", options.command());
         return facts;

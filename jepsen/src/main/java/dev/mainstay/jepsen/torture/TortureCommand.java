@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.mutant.PlantedBug;
 import dev.mainstay.jepsen.nemesis.FaultPace;
 import dev.mainstay.jepsen.nemesis.Nemeses;
+import dev.mainstay.jepsen.nemesis.ReadLeaseChanges;
 import dev.mainstay.jepsen.workload.Workload;
 import dev.mainstay.jepsen.workload.Workloads;
 import java.io.IOException;
@@ -122,9 +123,23 @@ final class TortureCommand implements Callable<Integer> {
     private String mode = "relay";
 
     @Option(
+            names = "--latency",
+            paramLabel = "MILLIS",
+            description = "The one-way delay between nodes without a fault, 0 to 50 (default: 0).")
+    private int latency;
+
+    @Option(
+            names = "--clock-drift",
+            paramLabel = "PERCENT",
+            description =
+                    "Slows one node's monotonic clock, so that the others run this much faster,"
+                            + " 0 to 100 (default: 0). Read leases tolerate 25.")
+    private int clockDrift;
+
+    @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A setting of the throw-away nodes.")
+            description = "A setting of the throw-away nodes, or ha.read_leases.")
     private @Nullable Map<String, String> settings;
 
     @Option(
@@ -206,6 +221,8 @@ final class TortureCommand implements Callable<Integer> {
                 checkedCascading(),
                 checkedEndpoints(),
                 wires(),
+                checkedCondition("--latency", latency, 50),
+                checkedClockDrift(),
                 planted,
                 checkedSettings(planted),
                 checkedFolder(number));
@@ -314,6 +331,25 @@ final class TortureCommand implements Callable<Integer> {
         return cascading;
     }
 
+    private int checkedCondition(String option, int value, int most) throws Refused {
+        if (value < 0 || value > most) {
+            throw Refused.usage("%s is 0 to %d, not %d".formatted(option, most, value));
+        }
+        if (value > 0 && endpoints != null) {
+            throw Refused.usage(option + " needs a throw-away cluster: not with --endpoints");
+        }
+        return value;
+    }
+
+    private int checkedClockDrift() throws Refused {
+        int percent = checkedCondition("--clock-drift", clockDrift, 100);
+        var obstacle = DryRunArena.withoutEmulation();
+        if (percent > 0 && obstacle.isPresent()) {
+            throw Refused.here("--clock-drift: " + obstacle.get());
+        }
+        return percent;
+    }
+
     private List<String> checkedEndpoints() throws Refused {
         if (endpoints == null) {
             return List.of();
@@ -346,11 +382,15 @@ final class TortureCommand implements Callable<Integer> {
     }
 
     /// Merges the mutant's settings with those of the command line, which take precedence.
-    private Map<String, String> checkedSettings(Optional<PlantedBug> planted) {
+    private Map<String, String> checkedSettings(Optional<PlantedBug> planted) throws Refused {
         var all = new LinkedHashMap<String, String>();
         planted.ifPresent(bug -> all.putAll(bug.settings()));
         if (settings != null) {
             all.putAll(settings);
+        }
+        var leases = all.get(ReadLeaseChanges.SETTING);
+        if (leases != null && !ReadLeaseChanges.VALUES.contains(leases)) {
+            throw Refused.usage("ha.read_leases is off, leader or all, not " + leases);
         }
         return all;
     }

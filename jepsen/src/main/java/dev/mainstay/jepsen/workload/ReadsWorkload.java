@@ -98,7 +98,7 @@ final class ReadsWorkload implements Workload {
                     var _ =
                             read(
                                     node,
-                                    "bounded:" + millis,
+                                    "bounded:" + scope.site().trueMillis(millis),
                                     ReadMode.bounded(Duration.ofMillis(millis)));
                 }
                 default -> {
@@ -137,7 +137,10 @@ final class ReadsWorkload implements Workload {
             }
             var staleness = answer.staleness();
             return ReplyEvents.tree(
-                    name, asked, staleness == null ? -1L : staleness.toMillis(), rows);
+                    name,
+                    asked,
+                    scope.site().trueStaleness(staleness == null ? -1 : staleness.toMillis()),
+                    rows);
         }
 
         private void saw(long revision) {

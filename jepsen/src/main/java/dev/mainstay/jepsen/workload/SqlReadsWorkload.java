@@ -103,6 +103,7 @@ final class SqlReadsWorkload implements Workload {
     /// One named client, used by one thread.
     private final class ReadsClient {
 
+        private final WorkloadTarget site;
         private final ReadsTables tables;
         private final RecordingClient client;
         private final RandomGenerator random;
@@ -112,7 +113,8 @@ final class SqlReadsWorkload implements Workload {
         private long count;
 
         ReadsClient(WorkloadScope scope, int who, String name) {
-            this.tables = new ReadsTables(scope.site());
+            this.site = scope.site();
+            this.tables = new ReadsTables(site);
             this.client = scope.client();
             this.random = scope.random(who);
             this.name = name;
@@ -157,7 +159,7 @@ final class SqlReadsWorkload implements Workload {
                     link,
                     connection -> {
                         SqlText.execute(connection, "set ha.read_mode = 'local'");
-                        var staleness = ReadsTables.staleness(connection);
+                        var staleness = site.trueStaleness(ReadsTables.staleness(connection));
                         return Optional.of(new Answer(tables.read(connection), staleness));
                     });
         }
@@ -169,7 +171,7 @@ final class SqlReadsWorkload implements Workload {
                     ("set ha.max_staleness = %d; set ha.stale_action = '%s';"
                                     + " set ha.read_mode = bounded")
                             .formatted(millis, action);
-            var mode = "bounded:" + millis;
+            var mode = "bounded:" + site.trueMillis(millis);
             // A read that the leader may serve says nothing about this node's state.
             var about =
                     action.equals("leader")

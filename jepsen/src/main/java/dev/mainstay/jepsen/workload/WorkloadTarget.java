@@ -21,6 +21,7 @@ import java.util.Optional;
 /// @param callTimeout the time limit of a whole call
 /// @param length how long the workers are planned to run
 /// @param archive the folder to which the cluster may archive
+/// @param clockSlownessPercent how much faster true time runs than the slowest monotonic clock
 public record WorkloadTarget(
         List<String> endpoints,
         int voters,
@@ -31,7 +32,8 @@ public record WorkloadTarget(
         String prefix,
         Duration callTimeout,
         Duration length,
-        Optional<ArchiveFolder> archive) {
+        Optional<ArchiveFolder> archive,
+        int clockSlownessPercent) {
 
     public WorkloadTarget {
         endpoints = List.copyOf(endpoints);
@@ -40,6 +42,18 @@ public record WorkloadTarget(
 
     public int nodes() {
         return endpoints.size();
+    }
+
+    /// Returns the longest true time that a node may measure as `millis`, rounded up. A history has
+    /// true times.
+    long trueMillis(long millis) {
+        return Math.ceilDiv(millis * (100 + clockSlownessPercent), 100);
+    }
+
+    /// Converts a staleness that a node has claimed, and has rounded down to whole milliseconds, to
+    /// true time. A negative value means no claim.
+    long trueStaleness(long millis) {
+        return millis < 0 ? millis : trueMillis(millis + 1) - 1;
     }
 
     /// Returns the node's SQL address.

@@ -35,6 +35,7 @@ public final class Workloads {
                         SqlIndexWorkload::new,
                         SqlCounterWorkload::new,
                         SqlReadsWorkload::new,
+                        SqlFreshWorkload::new,
                         LogicalWorkload::new,
                         ArchiveWorkload::new,
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),

@@ -1,4 +1,8 @@
-// The control file, and the wall clock: CLOCK_REALTIME is moved, the monotonic clock never.
+// The control file and the clocks. The wall clock can be moved at any time. The monotonic clocks can
+// run slow, at one rate for the life of the process, so they never jump.
+//
+// A wait for a length of time (poll, epoll, timerfd) ends early by a slow clock. The JVM and Netty
+// then read the clock, and wait for the rest.
 #include "shim.h"
 
 #include <pthread.h>
@@ -10,6 +14,9 @@ volatile int64_t *shim_control = nobody;
 const char *shim_directory;
 
 static const int64_t SECOND = 1000000000;
+
+// The true time that passes while the monotonic clocks advance by 100.
+static int64_t true_per_100 = 100;
 
 _Noreturn void shim_die(const char *what) {
     dprintf(STDERR_FILENO, "mainstay shim: %s (errno %d), ending the process\n", what, errno);
@@ -25,6 +32,7 @@ __attribute__((constructor)) static void begin(void) {
     if (slots == MAP_FAILED) shim_die("cannot map the control file");
     close(fd);
     shim_control = slots;
+    true_per_100 = 100 + shim_control[SLOWNESS_PERCENT];
     const char *directory = getenv("MAINSTAY_SHIM_DIR");
     if (directory && directory[0] == '/' && directory[1]) shim_directory = directory;
 }
@@ -63,6 +71,12 @@ static int64_t offset_at(int64_t now) {
     return offset;
 }
 
+// A node's clocks share one oscillator, so a slow node's wall clock loses time too, until it is set
+// right every ten seconds. A node that compares its two clocks could otherwise correct the slow one.
+static int64_t lag_at(int64_t now) {
+    return now % (10 * SECOND) * (true_per_100 - 100) / true_per_100;
+}
+
 static int64_t true_time(clockid_t clock) {
     struct timespec t;
     if (REAL(clock_gettime)(clock, &t)) shim_die("no wall clock");
@@ -74,10 +88,25 @@ static int64_t shown_time(clockid_t clock) {
     int64_t offset = offset_at(now);
     shim_control[CLOCK_READS]++;
     shim_control[CLOCK_SEEN_NS] = offset;
-    return now + offset;
+    return now + offset - lag_at(now);
+}
+
+static int is_slow(clockid_t clock) {
+    return true_per_100 != 100 && (clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_RAW ||
+                                   clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_BOOTTIME);
+}
+
+static struct timespec scaled(const struct timespec *time, int64_t times, int64_t by) {
+    __int128 nanos = ((__int128)time->tv_sec * SECOND + time->tv_nsec) * times / by;
+    return (struct timespec){nanos / SECOND, nanos % SECOND};
 }
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
+    if (is_slow(clock)) {
+        int failed = REAL(clock_gettime)(clock, time);
+        if (!failed) *time = scaled(time, 100, true_per_100);
+        return failed;
+    }
     if (clock != CLOCK_REALTIME && clock != CLOCK_REALTIME_COARSE) {
         return REAL(clock_gettime)(clock, time);
     }
@@ -101,8 +130,8 @@ time_t time(time_t *out) {
     return now;
 }
 
-// Who waits until a moment of the wall clock has it from above, and the kernel knows only the true
-// one. The clock of a condition variable is a bit of glibc's since 2.25.
+// The caller has computed its deadline from the clocks above, and the kernel knows only the true
+// ones. The clock of a condition variable is a bit of glibc's since 2.25.
 int pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex,
                            const struct timespec *restrict until) {
     static int (*real)(pthread_cond_t *, pthread_mutex_t *, const struct timespec *);
@@ -114,7 +143,12 @@ int pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *
         *(void **)&real = found;
     }
     int is_monotonic = condition->__data.__wrefs & 2;
-    int64_t offset = is_monotonic ? 0 : offset_at(true_time(CLOCK_REALTIME));
+    if (is_monotonic && is_slow(CLOCK_MONOTONIC)) {
+        struct timespec later = scaled(until, true_per_100, 100);
+        return real(condition, mutex, &later);
+    }
+    int64_t now = is_monotonic ? 0 : true_time(CLOCK_REALTIME);
+    int64_t offset = is_monotonic ? 0 : offset_at(now) - lag_at(now);
     if (!offset) return real(condition, mutex, until);
     int64_t moment = until->tv_sec * SECOND + until->tv_nsec - offset;
     struct timespec moved = {0, 0};

@@ -1,4 +1,4 @@
-// A node's disk and wall clock, as its process sees them. Preloaded into the process; told what to
+// A node's disk and clocks, as its process sees them. Preloaded into the process; told what to
 // do by the suite through a memory-mapped control file, live, and counting there what it did.
 //
 //   MAINSTAY_SHIM_CONTROL   the control file: the slots below, 64 bits each
@@ -30,6 +30,7 @@ enum slot {
     CLOCK_OFFSET_NS = 3,
     CLOCK_RATE_PPM = 4,
     CLOCK_EPOCH_NS = 5,
+    SLOWNESS_PERCENT = 6, // Read once, when the process starts.
     // What was done.
     SYNCS = 16,
     WRITES = 17,

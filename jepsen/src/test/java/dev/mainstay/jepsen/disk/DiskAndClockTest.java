@@ -130,6 +130,45 @@ class DiskAndClockTest {
         assertThat(emulation.clocks().offset(0)).isEqualTo(Duration.ZERO);
     }
 
+    @Test
+    void aSlowMonotonicClock_losesTime_andItsWaitsLastLonger() throws IOException {
+        slowDown();
+
+        long began = System.nanoTime();
+        long before = clocks()[2];
+        long parkedMillis = Long.parseLong(scribe.say("park 100"));
+        long shown = clocks()[2] - before;
+
+        assertThat(parkedMillis).isBetween(95L, NEAR.toMillis());
+        assertThat(shown).isLessThanOrEqualTo((System.nanoTime() - began) / 2);
+        assertThat(emulation.clocks().slownessPercent()).isEqualTo(100);
+    }
+
+    @Test
+    void aSlowNodesWallClock_keepsPaceWithItsMonotonicClock_betweenTwoSteps() throws IOException {
+        slowDown();
+        var least = Long.MAX_VALUE;
+
+        // A step, or a pause between the two readings, spoils an attempt.
+        for (var attempt = 0; attempt < 10 && least > ROUNDING.toMillis(); attempt++) {
+            var before = clocks();
+            scribe.say("park 100");
+            var after = clocks();
+            long monotonic = Duration.ofNanos(after[2] - before[2]).toMillis();
+            least = Math.min(least, Math.abs(after[0] - before[0] - monotonic));
+        }
+
+        assertThat(least).isLessThanOrEqualTo(ROUNDING.toMillis());
+    }
+
+    /// Restarts the process with clocks that run at half speed.
+    private void slowDown() throws IOException {
+        scribe.close();
+        emulation.clocks().slow(0, 100);
+        scribe = ScribeProcess.start(emulation, folder.resolve("data"));
+        var _ = clocks();
+    }
+
     private long[] clocks() throws IOException {
         return Stream.of(scribe.say("clocks").split(" ", -1)).mapToLong(Long::parseLong).toArray();
     }

@@ -50,7 +50,7 @@ class EveryNemesisTest {
                                 Nemeses.name(nemesis), () -> suffer(arena, nemesis)));
             }
         }
-        assertThat(tests).hasSize(17);
+        assertThat(tests).hasSize(19);
         return tests;
     }
 

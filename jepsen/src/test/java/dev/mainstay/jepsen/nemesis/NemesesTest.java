@@ -40,7 +40,8 @@ class NemesesTest {
                         "disk",
                         "power",
                         "clock",
-                        "archive");
+                        "archive",
+                        "setting");
     }
 
     @Test

@@ -116,6 +116,16 @@ final class StillArena implements Arena {
                     }
 
                     @Override
+                    public boolean canRefuse() {
+                        return true;
+                    }
+
+                    @Override
+                    public void refuse(int from, int to) {
+                        cut.add(new LinkEnds(from, to));
+                    }
+
+                    @Override
                     public void delay(int from, int to, Duration delay, Duration jitter) {
                         cut.add(new LinkEnds(from, to));
                     }

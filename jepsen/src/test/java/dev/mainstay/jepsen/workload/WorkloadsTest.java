@@ -51,6 +51,7 @@ class WorkloadsTest {
                         "sql-indexes",
                         "sql-counter",
                         "sql-reads",
+                        "sql-fresh",
                         "logical",
                         "archive",
                         "sql-large",
@@ -122,7 +123,8 @@ class WorkloadsTest {
                 "torture/",
                 CALL_TIMEOUT,
                 RUN,
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     private static void drive(List<Worker> workers, Recorder recorder) throws InterruptedException {

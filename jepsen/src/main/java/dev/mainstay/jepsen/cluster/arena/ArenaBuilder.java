@@ -5,6 +5,7 @@ import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.nemesis.Disks;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class ArenaBuilder {
     private Optional<ArchiveFolder> archive = Optional.empty();
     private List<String> restoring = List.of();
     private Wires wires = Wires.RELAYS;
+    private Duration latency = Duration.ZERO;
     private Path product = NodeLaunch.defaultHome();
     private Optional<Path> classes = Optional.empty();
     private @Nullable Path home;
@@ -99,6 +101,12 @@ public final class ArenaBuilder {
 
     public ArenaBuilder wires(Wires kind) {
         wires = kind;
+        return this;
+    }
+
+    /// Sets the time that traffic takes from one node to another, without any fault.
+    public ArenaBuilder latency(Duration oneWay) {
+        latency = oneWay;
         return this;
     }
 
@@ -187,6 +195,10 @@ public final class ArenaBuilder {
 
     List<String> restoring() {
         return restoring;
+    }
+
+    Duration latency() {
+        return latency;
     }
 
     Wires wires() {

@@ -101,6 +101,7 @@ public final class LocalArena implements Arena {
                     case RELAYS -> RelayWiring.open(plan.nodes(), ports::betweenNodes);
                     case NAMESPACES -> NamespaceWiring.open(run, plan.nodes(), leftOvers.notes());
                 };
+        wiring.links().latency(plan.latency());
         var places = new ArrayList<NodeHome>();
         for (var node = 0; node < plan.nodes(); node++) {
             places.add(new NodeHome(node, plan, home, ports, wiring, leftOvers));

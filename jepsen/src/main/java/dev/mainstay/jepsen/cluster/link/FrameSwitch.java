@@ -99,13 +99,15 @@ final class FrameSwitch implements AutoCloseable {
         }
         var now = System.nanoTime();
         var delay = Link.travelNanos(hindrance);
-        if (delay == 0 && lastDue[from][to] - now <= 0) {
+        if (delay + link.latencyNanos() == 0 && lastDue[from][to] - now <= 0) {
             taps.get(to).write(frame);
             return;
         }
-        link.count();
+        if (delay > 0) {
+            link.count();
+        }
         // Keeps frames in order, because TCP would mistake reordering for loss.
-        lastDue[from][to] = Math.max(lastDue[from][to] + 1, now + delay);
+        lastDue[from][to] = Math.max(lastDue[from][to] + 1, now + link.latencyNanos() + delay);
         late.add(new Late(Tap.bytes(frame), to, lastDue[from][to]));
     }
 

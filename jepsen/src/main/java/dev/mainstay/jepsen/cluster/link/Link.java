@@ -14,6 +14,18 @@ final class Link {
     // Changed under the lock, but volatile because it is read for every chunk of every stream.
     private volatile LinkImpairment now = LinkImpairment.NONE;
     private final LongAdder hindered = new LongAdder();
+    // Written once, by the thread that builds the arena.
+    private volatile long latencyNanos;
+
+    /// Returns the time that all traffic takes. It adds to the delay of a fault, and is no evidence
+    /// of one.
+    long latencyNanos() {
+        return latencyNanos;
+    }
+
+    void latencyNanos(long nanos) {
+        latencyNanos = nanos;
+    }
 
     LinkImpairment now() {
         return now;

@@ -2,11 +2,13 @@ package dev.mainstay.jepsen.cluster.link;
 
 /// The impairment of one directed link.
 ///
+/// @param isRefused whether the link has no connections, and refuses new ones
 /// @param jitterNanos added to the delay, uniformly distributed from zero
 /// @param lossPercent the share of frames or stream chunks that is lost
-record LinkImpairment(boolean isCut, long delayNanos, long jitterNanos, int lossPercent) {
+record LinkImpairment(
+        boolean isCut, boolean isRefused, long delayNanos, long jitterNanos, int lossPercent) {
 
-    static final LinkImpairment NONE = new LinkImpairment(false, 0, 0, 0);
+    static final LinkImpairment NONE = new LinkImpairment(false, false, 0, 0, 0);
 
     LinkImpairment {
         if (delayNanos < 0 || jitterNanos < 0 || lossPercent < 0 || lossPercent > 100) {
@@ -17,18 +19,22 @@ record LinkImpairment(boolean isCut, long delayNanos, long jitterNanos, int loss
     }
 
     boolean isNone() {
-        return !isCut && delayNanos == 0 && jitterNanos == 0 && lossPercent == 0;
+        return !isCut && !isRefused && delayNanos == 0 && jitterNanos == 0 && lossPercent == 0;
     }
 
     LinkImpairment cut() {
-        return new LinkImpairment(true, delayNanos, jitterNanos, lossPercent);
+        return new LinkImpairment(true, isRefused, delayNanos, jitterNanos, lossPercent);
+    }
+
+    LinkImpairment refused() {
+        return new LinkImpairment(isCut, true, delayNanos, jitterNanos, lossPercent);
     }
 
     LinkImpairment delayed(long nanos, long jitter) {
-        return new LinkImpairment(isCut, nanos, jitter, lossPercent);
+        return new LinkImpairment(isCut, isRefused, nanos, jitter, lossPercent);
     }
 
     LinkImpairment losing(int percent) {
-        return new LinkImpairment(isCut, delayNanos, jitterNanos, percent);
+        return new LinkImpairment(isCut, isRefused, delayNanos, jitterNanos, percent);
     }
 }

@@ -1,13 +1,23 @@
 package dev.mainstay.jepsen.cluster.link;
 
 import dev.mainstay.jepsen.nemesis.Links;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /// The state of every directed link between some nodes. Any thread.
 public final class LinkTable implements Links {
 
     private final Link[][] links;
     private final int bearableLossPercent;
+    // Written once, by the thread that opens the relays.
+    private volatile Optional<Listeners> listeners = Optional.empty();
+
+    /// The sockets that accept the links' connections.
+    interface Listeners {
+        /// Closes those of refused links, and opens all others.
+        void update() throws IOException;
+    }
 
     public LinkTable(int nodes, int bearableLossPercent) {
         this.bearableLossPercent = bearableLossPercent;
@@ -15,6 +25,19 @@ public final class LinkTable implements Links {
         for (var from = 0; from < nodes; from++) {
             for (var to = 0; to < nodes; to++) {
                 links[from][to] = new Link();
+            }
+        }
+    }
+
+    void attach(Listeners sockets) {
+        listeners = Optional.of(sockets);
+    }
+
+    /// Gives every link a one-way delay that [#heal] does not remove.
+    public void latency(Duration oneWay) {
+        for (var row : links) {
+            for (var link : row) {
+                link.latencyNanos(oneWay.toNanos());
             }
         }
     }
@@ -33,6 +56,17 @@ public final class LinkTable implements Links {
     }
 
     @Override
+    public boolean canRefuse() {
+        return listeners.isPresent();
+    }
+
+    @Override
+    public void refuse(int from, int to) throws IOException {
+        between(from, to).change(LinkImpairment::refused);
+        listeners.orElseThrow().update();
+    }
+
+    @Override
     public void delay(int from, int to, Duration delay, Duration jitter) {
         between(from, to).change(h -> h.delayed(delay.toNanos(), jitter.toNanos()));
     }
@@ -48,11 +82,15 @@ public final class LinkTable implements Links {
     }
 
     @Override
-    public void heal() {
+    public void heal() throws IOException {
         for (var row : links) {
             for (var link : row) {
                 link.change(_ -> LinkImpairment.NONE);
             }
+        }
+        var sockets = listeners;
+        if (sockets.isPresent()) {
+            sockets.get().update();
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.mainstay.jepsen.cluster.link;
 
 import dev.mainstay.jepsen.cluster.ExternalCommand;
-import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -170,7 +169,7 @@ public final class NamespaceWiring implements Wiring {
     }
 
     @Override
-    public Links links() {
+    public LinkTable links() {
         return table;
     }
 

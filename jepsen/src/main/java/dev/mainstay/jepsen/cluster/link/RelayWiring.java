@@ -1,6 +1,5 @@
 package dev.mainstay.jepsen.cluster.link;
 
-import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -33,7 +32,7 @@ public final class RelayWiring implements Wiring {
     }
 
     @Override
-    public Links links() {
+    public LinkTable links() {
         return table;
     }
 

@@ -65,7 +65,7 @@ final class RelayedStream implements Runnable {
 
     private void pass(ByteBuffer bytes) throws IOException, InterruptedException {
         var hindrance = link.now();
-        if (hindrance.isNone() && behind.get() == 0) {
+        if (hindrance.isNone() && link.latencyNanos() == 0 && behind.get() == 0) {
             write(bytes);
             return;
         }
@@ -82,7 +82,7 @@ final class RelayedStream implements Runnable {
             link.count();
         }
         // Keeps the stream's chunks in order.
-        lastDue = Math.max(lastDue, System.nanoTime() + delay);
+        lastDue = Math.max(lastDue, System.nanoTime() + link.latencyNanos() + delay);
         room.acquire(cost(bytes));
         var copy = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
         putOff(new Piece(copy, lastDue, false));

@@ -1,6 +1,5 @@
 package dev.mainstay.jepsen.cluster.link;
 
-import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,7 +10,7 @@ public interface Wiring extends AutoCloseable {
     /// Returns a one-word name for the report.
     String name();
 
-    Links links();
+    LinkTable links();
 
     /// Returns the address to which a node binds its ports.
     String listenHost();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Ports;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -65,6 +66,14 @@ class RelaysTest {
 
     private static String hear(Socket socket, int length) throws IOException {
         return new String(socket.getInputStream().readNBytes(length), StandardCharsets.UTF_8);
+    }
+
+    private static boolean hasEnded(Socket socket) throws IOException {
+        try {
+            return socket.getInputStream().read() < 0;
+        } catch (SocketException _) {
+            return true;
+        }
     }
 
     private static void assertSilent(Socket socket) throws IOException {
@@ -178,6 +187,42 @@ class RelaysTest {
             assertThat(Duration.ofNanos(System.nanoTime() - begin))
                     .isGreaterThanOrEqualTo(Duration.ofMillis(80));
             assertThat(links.hindered(0, 1)).isPositive();
+        }
+    }
+
+    @Test
+    void latency_outlastsHealing_andIsNoEvidenceOfAFault() throws IOException {
+        links.latency(Duration.ofMillis(40));
+        links.heal();
+        try (var caller = call();
+                var called = answer()) {
+            var begin = System.nanoTime();
+            say(caller, "a");
+            say(called, hear(called, 1));
+
+            assertThat(hear(caller, 1)).isEqualTo("a");
+            assertThat(Duration.ofNanos(System.nanoTime() - begin))
+                    .isGreaterThanOrEqualTo(Duration.ofMillis(80));
+            assertThat(links.hindered(0, 1) + links.hindered(1, 0)).isZero();
+        }
+    }
+
+    @Test
+    void aRefusedLink_endsItsConnections_andRefusesNewOnesUntilItHeals() throws IOException {
+        for (var round = 1; round <= 3; round++) {
+            try (var caller = call();
+                    var called = answer()) {
+                say(caller, "a");
+                assertThat(hear(called, 1)).isEqualTo("a");
+
+                links.refuse(0, 1);
+
+                assertThat(hasEnded(caller)).isTrue();
+                assertThat(hasEnded(called)).isTrue();
+                assertThatThrownBy(this::call).isInstanceOf(ConnectException.class);
+                assertThat(links.hindered(0, 1)).isEqualTo(round);
+                links.heal();
+            }
         }
     }
 
