@@ -15,7 +15,7 @@ class MutantsTest {
     @TempDir Path folder;
 
     @Test
-    void theTenOfTheContract_areThere() throws IOException, CannotPlantException {
+    void thePlantedBugs_areAllThere() throws IOException, CannotPlantException {
         assertThat(Mutants.ofCheckout().all())
                 .extracting(PlantedBug::name)
                 .containsExactlyInAnyOrder(
@@ -28,7 +28,9 @@ class MutantsTest {
                         "watch-gap-on-reconnect",
                         "read-view-before-read-index",
                         "checkpoint-names-wrong-index",
-                        "non-deterministic-apply");
+                        "non-deterministic-apply",
+                        "leader-ignores-old-lease",
+                        "commit-ignores-lease-holder");
     }
 
     @Test
