@@ -429,7 +429,7 @@ class MoveInTest {
         try (var holder = connect(nodes(), "differs", "&options=-c+ha.route=leader")) {
             query(holder, "BEGIN READ WRITE; LOCK b; UPDATE b SET v = NULL");
             Thread.startVirtualThread(cutOver);
-            move.awaitOnTarget("SELECT true FROM pg_locks WHERE NOT granted");
+            move.awaitOnTarget("SELECT true FROM ha.locks WHERE NOT granted");
             move.onSource("SET lock_timeout = '30s'; TRUNCATE a, c; INSERT INTO c VALUES ('new')");
             move.awaitOnTarget("SELECT v = 'new' FROM c");
             query(holder, "COMMIT");
