@@ -80,9 +80,11 @@ final class Appender extends LogAppenderBase {
         NOTHING
     }
 
-    /// When an unsent commit index began to wait. Sending thread only, as are the next three
-    /// fields.
+    /// When an unsent commit index began to wait. Sending thread only, as are the next four fields.
     private long heldSinceNanos = NOT_HELD;
+
+    /// The last commit index for which a heartbeat was triggered.
+    private long announced = NO_INDEX;
 
     /// How many requests in a row the follower did not accept.
     private long refusals;
@@ -195,6 +197,8 @@ final class Appender extends LogAppenderBase {
                 follower.setNextIndex(Math.max(follower.getMatchIndex() + 1, last));
             } else if (follower.getMatchIndex() <= follower.getCommitIndex()) {
                 heldSinceNanos = NOT_HELD;
+            } else if (isCommitAwaited()) {
+                announceCommit();
             } else if (!isDue()) {
                 isSilent = false;
                 return HOLD_MILLIS;
@@ -279,10 +283,18 @@ final class Appender extends LogAppenderBase {
         return entries;
     }
 
-    private boolean isDue() {
-        if (isCommitAwaited()) {
-            return true;
+    /// Has a heartbeat carry a new commit index at once. On this thread's connection it would keep
+    /// the next entry waiting for a round trip.
+    private void announceCommit() {
+        var follower = getFollower();
+        long index = Math.min(getRaftLog().getLastCommittedIndex(), follower.getMatchIndex());
+        if (index > Math.max(announced, follower.getCommitIndex())) {
+            announced = index;
+            triggerHeartbeat();
         }
+    }
+
+    private boolean isDue() {
         long now = System.nanoTime();
         if (heldSinceNanos == NOT_HELD) {
             heldSinceNanos = now == NOT_HELD ? 1 : now;
