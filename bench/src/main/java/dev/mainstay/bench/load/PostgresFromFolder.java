@@ -5,27 +5,34 @@ import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.Ports;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A primary and two standbys of the PostgreSQL whose programs are in a given folder. They are set
 /// up as `PostgresServers` sets up the installed PostgreSQL.
 ///
+/// @param zones where each server runs
 /// @param port the primary's port, which the standbys' ports follow
-record PostgresFromFolder(Path programs, Path home, int port) implements Closeable {
+record PostgresFromFolder(Path programs, Path home, List<Zone> zones, int port)
+        implements Closeable {
 
-    /// The arguments are the programs' folder, the data's folder, the port and the settings.
+    /// Starts one server. The arguments are the programs' folder, the data's folder, the primary's
+    /// port, the settings, the server's number, its address, and the primary's address.
     private static final String START =
             """
-            "$1/initdb" -D "$2/n0" -U postgres --auth=trust --encoding=UTF8 --locale=C.UTF-8
-            printf '%s\\n' "$4" "listen_addresses='127.0.0.1'" "unix_socket_directories=''" \\
-                max_connections=200 "synchronous_standby_names='ANY 1 (*)'" >>"$2/n0/postgresql.conf"
-            for n in 0 1 2; do
-                [ $n = 0 ] || "$1/pg_basebackup" -R -c fast -D "$2/n$n" \\
-                    -d "host=127.0.0.1 port=$3 user=postgres application_name=n$n"
-                "$1/pg_ctl" -D "$2/n$n" -w -o "-p $(($3 + n))" -l "$2/n$n.log" start
-            done
+            if [ $5 = 0 ]; then
+                "$1/initdb" -D "$2/n0" -U postgres --auth=trust --encoding=UTF8 --locale=C.UTF-8
+                printf '%s\\n' "$4" "unix_socket_directories=''" max_connections=200 \\
+                    "synchronous_standby_names='ANY 1 (*)'" >>"$2/n0/postgresql.conf"
+                printf "host %s postgres $7/24 trust\\n" all replication >>"$2/n0/pg_hba.conf"
+            else
+                "$1/pg_basebackup" -R -c fast -D "$2/n$5" \\
+                    -d "host=$7 port=$3 user=postgres application_name=n$5"
+            fi
+            "$1/pg_ctl" -D "$2/n$5" -w -o "-h $6 -p $(($3 + $5))" -l "$2/n$5.log" start
             """;
 
     private static final String STOP =
@@ -33,19 +40,34 @@ record PostgresFromFolder(Path programs, Path home, int port) implements Closeab
             for n in 2 1 0; do "$1/pg_ctl" -D "$2/n$n" -m immediate -w stop || true; done
             """;
 
-    static PostgresFromFolder start(Path programs, String... settings) throws IOException {
+    static PostgresFromFolder start(Path programs, List<Zone> zones, List<String> settings)
+            throws IOException {
         var servers =
                 new PostgresFromFolder(
                         programs.toAbsolutePath(),
                         Directories.temporary("postgres"),
+                        List.copyOf(zones),
                         Ports.freeBlock(3));
         // The hook also cleans up after a start that fails.
         Runtime.getRuntime().addShutdownHook(new Thread(servers::close, "postgres-clean-up"));
-        servers.run(START, String.join("\n", settings));
+        var lines = String.join("\n", settings);
+        for (int n = 0; n < zones.size(); n++) {
+            var zone = zones.get(n);
+            servers.run(zone, START, lines, "" + n, zone.host(), zones.getFirst().host());
+        }
         return servers;
     }
 
-    private void run(String script, String settings) throws IOException {
+    List<ProcessTree> processes() throws IOException {
+        var processes = new ArrayList<ProcessTree>();
+        for (int n = 0; n < zones.size(); n++) {
+            var pid = Files.readAllLines(home.resolve("n" + n, "postmaster.pid")).getFirst();
+            processes.add(new ProcessTree(Long.parseLong(pid)));
+        }
+        return processes;
+    }
+
+    private void run(Zone zone, String script, String... more) throws IOException {
         // PostgreSQL does not run as root.
         var asUser =
                 """
@@ -53,8 +75,10 @@ record PostgresFromFolder(Path programs, Path home, int port) implements Closeab
                 chown postgres "$2" && cd / && exec runuser -u postgres -- sh -ec "$0" sh "$@"
                 """;
         var line =
-                List.of("sh", "-c", asUser, script, "" + programs, "" + home, "" + port, settings);
-        var ran = ExternalCommand.run(line, Duration.ofMinutes(2));
+                new ArrayList<>(
+                        List.of("sh", "-c", asUser, script, "" + programs, "" + home, "" + port));
+        line.addAll(List.of(more));
+        var ran = ExternalCommand.run(zone.command(line), Duration.ofMinutes(2));
         if (!ran.succeeded()) {
             throw new IOException("PostgreSQL in %s: %s".formatted(programs, ran.err()));
         }
@@ -63,7 +87,7 @@ record PostgresFromFolder(Path programs, Path home, int port) implements Closeab
     @Override
     public void close() {
         try {
-            run(STOP, "");
+            run(Zone.LOOPBACK, STOP);
             Directories.delete(home);
         } catch (IOException _) {
             // The servers were stopped and deleted before.

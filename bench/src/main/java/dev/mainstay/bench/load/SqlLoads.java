@@ -28,20 +28,46 @@ final class SqlLoads {
     /// How long after its planned end a load of several clients counts as stuck.
     private static final Duration GRACE = Duration.ofMinutes(1);
 
-    private final List<Integer> ports;
+    /// The way from a client to its server.
+    ///
+    /// @param ports the candidates on `host`, of which the client takes one that writes
+    /// @param options the session's `PGOPTIONS`
+    record Route(Zone client, String host, List<Integer> ports, String options) {
+        Route {
+            ports = List.copyOf(ports);
+        }
+    }
+
+    private final Route route;
+    private final Route fromOtherZone;
     private final int scale;
     private final String mode;
 
     /// @param ports the servers on 127.0.0.1, one of which is the primary
     /// @param mode pgbench's query mode
     SqlLoads(List<Integer> ports, int scale, String mode) {
-        this.ports = List.copyOf(ports);
+        this(onLoopback(ports), onLoopback(ports), scale, mode);
+    }
+
+    /// @param route the route of clients beside the primary
+    SqlLoads(Route route, Route fromOtherZone, int scale, String mode) {
+        this.route = route;
+        this.fromOtherZone = fromOtherZone;
         this.scale = scale;
         this.mode = mode;
     }
 
+    private static Route onLoopback(List<Integer> ports) {
+        return new Route(Zone.LOOPBACK, Zone.LOOPBACK.host(), ports, "");
+    }
+
     SqlLoads inMode(String other) {
-        return new SqlLoads(ports, scale, other);
+        return new SqlLoads(route, fromOtherZone, scale, other);
+    }
+
+    /// Returns loads whose clients run in another zone than the primary.
+    SqlLoads inOtherZone() {
+        return new SqlLoads(fromOtherZone, fromOtherZone, scale, mode);
     }
 
     /// Creates and fills pgbench's tables.
@@ -65,7 +91,9 @@ final class SqlLoads {
 
     /// @param patience how long the connection waits for an answer
     Connection connect(Duration patience) throws SQLException {
-        var hosts = ports.stream().map(p -> "127.0.0.1:" + p).collect(Collectors.joining(","));
+        var host = route.host();
+        var hosts =
+                route.ports().stream().map(p -> host + ":" + p).collect(Collectors.joining(","));
         return DriverManager.getConnection(
                 "jdbc:postgresql://%s/postgres?user=postgres&targetServerType=primary&socketTimeout=%d"
                         .formatted(hosts, patience.toSeconds()));
@@ -162,14 +190,23 @@ final class SqlLoads {
     }
 
     private String run(List<String> line, String input, Duration limit) throws IOException {
+        var ports = route.ports();
+        var host = route.host();
         var environment =
                 Map.of(
-                        "PGHOST", String.join(",", ports.stream().map(_ -> "127.0.0.1").toList()),
-                        "PGPORT", String.join(",", ports.stream().map(String::valueOf).toList()),
-                        "PGTARGETSESSIONATTRS", "read-write",
-                        "PGUSER", "postgres",
-                        "PGDATABASE", "postgres");
-        var ran = ExternalCommand.run(line, environment, input, limit);
+                        "PGHOST",
+                        String.join(",", ports.stream().map(_ -> host).toList()),
+                        "PGPORT",
+                        String.join(",", ports.stream().map(String::valueOf).toList()),
+                        "PGTARGETSESSIONATTRS",
+                        "read-write",
+                        "PGOPTIONS",
+                        System.getenv().getOrDefault("PGOPTIONS", "") + " " + route.options(),
+                        "PGUSER",
+                        "postgres",
+                        "PGDATABASE",
+                        "postgres");
+        var ran = ExternalCommand.run(route.client().command(line), environment, input, limit);
         if (ran.exit() == ExternalCommand.Ran.CUT_OFF) {
             throw new IOException("no end within %d s\n%s".formatted(limit.toSeconds(), line));
         }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The list of all loads of `bench/compare sql`, in the order in which they run.
@@ -60,17 +61,8 @@ final class SqlSuites {
 
     /// Returns the suites with only the loads that `--loads` selects.
     List<SqlSuite> selected() {
-        var tpch = tables("tables of TPC-H", script("tpch-tables.sql"));
         var selected = new ArrayList<SqlSuite>();
-        for (var suite :
-                List.of(
-                        newCluster(),
-                        shortTransactions(),
-                        sysbench(),
-                        tpcc(),
-                        queries("report queries", sales, "sales-queries.sql"),
-                        queries("TPC-H", tpch, "tpch-queries.sql"),
-                        bulk())) {
+        for (var suite : CompareSql.hasZones(options) ? List.of(acrossZones()) : onLoopback()) {
             var loads =
                     suite.loads().stream()
                             .filter(load -> selects(options.text("loads"), load.name()))
@@ -91,6 +83,55 @@ final class SqlSuites {
         var wanted = all.stream().filter(text -> !text.startsWith("-")).toList();
         return (wanted.isEmpty() || wanted.stream().anyMatch(name::contains))
                 && all.stream().noneMatch(t -> t.startsWith("-") && name.contains(t.substring(1)));
+    }
+
+    private List<SqlSuite> onLoopback() {
+        var tpch = tables("tables of TPC-H", script("tpch-tables.sql"));
+        return List.of(
+                newCluster(),
+                shortTransactions(),
+                sysbench(),
+                tpcc(),
+                queries("report queries", sales, "sales-queries.sql"),
+                queries("TPC-H", tpch, "tpch-queries.sql"),
+                bulk());
+    }
+
+    private SqlSuite acrossZones() {
+        var loads = new ArrayList<>(inZone(" beside the leader", side -> side));
+        loads.addAll(inZone(" in another zone", SqlLoads::inOtherZone));
+        return new SqlSuite("three zones", List.of(accounts), loads, Step.NONE);
+    }
+
+    private List<Load> inZone(String where, UnaryOperator<SqlLoads> move) {
+        UnaryOperator<Clients> there =
+                work ->
+                        (side, n, seconds) -> {
+                            var done = work.run(move.apply(side), n, seconds);
+                            // This fails if the leader has left its zone, which routed clients do
+                            // not notice.
+                            var _ = side.psql("");
+                            return done;
+                        };
+        var loads = new ArrayList<Load>();
+        loads.addAll(clients("select" + where, "1", there.apply(builtin("select-only"))));
+        loads.addAll(
+                clients("ten selects and an update" + where, "1", there.apply(pgbench(request()))));
+        loads.addAll(clients("TPC-B" + where, "1,16", there.apply(builtin("tpcb-like"))));
+        return loads;
+    }
+
+    /// Returns a transaction like that of a web request, which reads much and writes little.
+    private static String request() {
+        var script = new StringBuilder("\\set aid random(1, 100000 * :scale - 10)\nBEGIN;\n");
+        for (int row = 1; row <= 10; row++) {
+            script.append(
+                    "SELECT abalance FROM pgbench_accounts WHERE aid = :aid + %d;\n"
+                            .formatted(row));
+        }
+        return script
+                + "UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;\n"
+                + "COMMIT;\n";
     }
 
     private SqlSuite newCluster() {

@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -21,7 +22,8 @@ record SqlSystem(
 
     /// With its defaults, PostgreSQL could not keep the tables in its buffers, and would make
     /// checkpoints all the time.
-    private static final String[] POSTGRES_SETTINGS = {"shared_buffers=512MB", "max_wal_size=4GB"};
+    static final List<String> POSTGRES_SETTINGS =
+            List.of("shared_buffers=512MB", "max_wal_size=4GB");
 
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration IDLE_CPU_PER_POLL = Duration.ofMillis(20);
@@ -33,27 +35,34 @@ record SqlSystem(
         if (parts[0].equals("mainstay")) {
             var cluster = (MainstayCluster) Clusters.start(product, 3, options.settings());
             var ports = IntStream.range(0, 3).mapToObj(cluster::sqlPort).toList();
-            var name =
-                    "Mainstay" + (parts.length == 1 ? "" : " " + Path.of(parts[1]).getFileName());
+            var name = nameOfMainstay(parts);
             return new SqlSystem(name, true, loads(ports, options), servers(ports), cluster::close);
         }
         if (!parts[0].equals("postgres")) {
-            throw new IOException("--a takes postgres, postgres@BIN and mainstay@DIR: " + product);
+            throw unknown(product);
         }
         if (parts.length == 1) {
-            var servers = PostgresServers.start(2, POSTGRES_SETTINGS);
-            return postgres(servers.port(0), options, servers::close);
+            var servers = PostgresServers.start(2, POSTGRES_SETTINGS.toArray(String[]::new));
+            var ports = IntStream.range(0, 3).mapToObj(servers::port).toList();
+            return postgres(loads(ports.subList(0, 1), options), servers(ports), servers::close);
         }
-        var servers = PostgresFromFolder.start(Path.of(parts[1]), POSTGRES_SETTINGS);
-        return postgres(servers.port(), options, servers);
+        var here = Collections.nCopies(3, Zone.LOOPBACK);
+        var servers = PostgresFromFolder.start(Path.of(parts[1]), here, POSTGRES_SETTINGS);
+        return postgres(loads(List.of(servers.port()), options), servers.processes(), servers);
     }
 
-    /// @param port the primary's port, which the standbys' ports follow
-    private static SqlSystem postgres(int port, Options options, Closeable stop)
+    /// @param parts the product, split at its `@`
+    static String nameOfMainstay(String[] parts) {
+        return "Mainstay" + (parts.length == 1 ? "" : " " + Path.of(parts[1]).getFileName());
+    }
+
+    static IOException unknown(String product) {
+        return new IOException("--a takes postgres, postgres@BIN and mainstay@DIR: " + product);
+    }
+
+    static SqlSystem postgres(SqlLoads loads, List<ProcessTree> servers, Closeable stop)
             throws IOException {
-        var loads = loads(List.of(port), options);
         int version = Integer.parseInt(loads.psql("SHOW server_version_num")) / 10_000;
-        var servers = servers(List.of(port, port + 1, port + 2));
         return new SqlSystem("PostgreSQL " + version, false, loads, servers, stop);
     }
 

@@ -5,7 +5,8 @@
 /// response is never counted without being checked.
 ///
 /// - `bench/compare`: [Compare], [Target], [Generator], [Phase], [ComparisonReport].
-/// - `bench/compare sql`: [CompareSql], [SqlSuites], [SqlRounds], [SqlLoads], [SqlReport].
+/// - `bench/compare sql`: [CompareSql], [SqlSuites], [SqlRounds], [SqlLoads], [SqlReport],
+///   [ThreeZones].
 /// - `bench/compare replication`: [ReplicationCost].
 /// - `bench/killloop`: [KillLoop], [SqlKillLoop], [AsyncKillLoop], their writers and readers, and
 ///   [WriteAudit].

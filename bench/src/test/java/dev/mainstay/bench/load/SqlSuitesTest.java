@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SqlSuitesTest {
 
     private static List<String> labels(String... arguments) {
-        var suites = new SqlSuites(new Options(arguments, CompareSql.OPTIONS)).selected();
+        var suites = new SqlSuites(CompareSql.options(arguments)).selected();
         return suites.stream().flatMap(suite -> suite.loads().stream()).map(Load::label).toList();
     }
 
@@ -31,6 +31,17 @@ class SqlSuitesTest {
         assertThat(labels("--loads", "TPC-B,queue,-first,-simple", "--clients", "4"))
                 .containsExactly("TPC-B, 4", "job queue, 4");
         assertThat(labels("--loads", "-TPC")).contains("job queue, 8").doesNotContain("TPC-C, 16");
+    }
+
+    @Test
+    void zones_haveFourLoads_besideTheLeaderAndInAnotherZone() {
+        assertThat(labels("--zones", "1500")).hasSize(8).doesNotHaveDuplicates();
+        assertThat(labels("--zones", "1500", "--loads", "another"))
+                .containsExactly(
+                        "select in another zone, 1",
+                        "ten selects and an update in another zone, 1",
+                        "TPC-B in another zone, 1",
+                        "TPC-B in another zone, 16");
     }
 
     @Test

@@ -47,7 +47,7 @@ public final class PostgresServers implements AutoCloseable {
 
     /// Finds PostgreSQL's server programs, which Debian and others install outside the `PATH`.
     /// `-Dpostgres.programs` names the folder of another version.
-    private static Path programs() throws IOException {
+    public static Path programs() throws IOException {
         var chosen = System.getProperty("postgres.programs");
         if (chosen != null) {
             return Path.of(chosen);

@@ -123,6 +123,13 @@ public final class ArenaBuilder {
         return this;
     }
 
+    /// Makes the nodes run as in production, for measurements: without the settings made so far,
+    /// [#RESTLESS] among them, and with both compilers.
+    public ArenaBuilder asInProduction() {
+        settings.clear();
+        return nodeJvmOptions(_ -> List.of());
+    }
+
     public ArenaBuilder setting(String key, String value) {
         settings.put(key, value);
         return this;

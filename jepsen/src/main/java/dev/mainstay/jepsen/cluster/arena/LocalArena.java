@@ -196,6 +196,11 @@ public final class LocalArena implements Arena {
         return wiring.name();
     }
 
+    /// Returns the nodes' network, in which other programs can run beside a node.
+    public Wiring wiring() {
+        return wiring;
+    }
+
     /// Returns the run's resource list. Record any additional resource in it before creating the
     /// resource.
     public RunResources resources() {
