@@ -268,6 +268,14 @@ public final class Node implements AutoCloseable {
         return grpc.methods();
     }
 
+    /// Returns how many round trips to other nodes this node has begun: rounds for a read index,
+    /// requests to a leader and, if it leads, entries of the log. For tests.
+    long roundTrips() {
+        return core.log.gauges().getOrDefault("readindex.rounds", 0.0).longValue()
+                + sqlDependencies.link().requests()
+                + (leads() ? gateway.store().position().index() : 0);
+    }
+
     private static SnapshotSource.SnapshotFile made(EtcdSnapshot.SnapshotFile snapshot) {
         return new SnapshotSource.SnapshotFile(snapshot.file(), snapshot.revision());
     }

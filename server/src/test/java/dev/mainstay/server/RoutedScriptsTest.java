@@ -9,18 +9,27 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Plays the SQL scripts and isolation scenarios of the module `sql` on a follower, in sessions
-/// with `ha.route = leader`. The build runs this class a second time with tiny thresholds.
+/// with `ha.route = leader`. The build runs this class a second time with tiny thresholds. Its
+/// cluster also serves to count round trips.
 @Tag("routed")
 class RoutedScriptsTest {
 
@@ -28,18 +37,27 @@ class RoutedScriptsTest {
 
     @TempDir static Path folder;
     private static List<Node> nodes;
+    private static InProcessNode first;
+    private static InProcessNode second;
     private static InetSocketAddress follower;
 
     @BeforeAll
     static void start() throws Exception {
-        var first = InProcessNode.configure(folder, "n1", "ha.election_timeout = 3s");
-        var second = InProcessNode.configure(folder, "n2", "ha.election_timeout = 3s");
+        first = InProcessNode.configure(folder, "n1", "ha.election_timeout = 3s");
+        second = InProcessNode.configure(folder, "n2", "ha.election_timeout = 3s");
         nodes = InProcessNode.found(first, second);
         first.awaitSql("alter system set autovacuum = off", "");
-        var other = first.health("/primary") == 200 ? second : first;
         follower =
                 new InetSocketAddress(
-                        InetAddress.getLoopbackAddress(), other.config().listen().sqlPort());
+                        InetAddress.getLoopbackAddress(), following().config().listen().sqlPort());
+    }
+
+    private static InProcessNode leading() throws IOException {
+        return first.health("/primary") == 200 ? first : second;
+    }
+
+    private static InProcessNode following() throws IOException {
+        return leading().equals(first) ? second : first;
     }
 
     @AfterAll
@@ -79,5 +97,128 @@ class RoutedScriptsTest {
         var script = Script.read(file);
         var found = Player.testing(() -> ScratchServer.routed(follower)).play(script);
         assertThat(script.firstDifference(found)).isEmpty();
+    }
+
+    /// The round trips between the nodes in the steady state.
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+    @DisabledIfSystemProperty(named = "mainstay.thresholds", matches = "tiny")
+    class RoundTrips {
+        private static final String READ = "select v from account where id = ?";
+        private static final String UPDATE = "update account set v = v + 1 where id = ?";
+        private static final List<String> BEGUN = List.of("begin");
+        private static final String SERIAL = "insert into serial_key (v) values (?) returning id";
+
+        @BeforeAll
+        void createTables() throws Exception {
+            first.sql("create database counted");
+            try (var session = connect(leading(), "")) {
+                session.run(
+                        """
+                        create table account (id int primary key, name text unique, v int);
+                        insert into account select i, 'a' || i, 0 from generate_series(1, 150) i;
+                        create table history (id int, at timestamp);
+                        create table serial_key (id serial primary key, v int);
+                        create table identity_key (v int, id bigint generated always as identity,
+                          primary key (v, id));
+                        create table random_key (id uuid primary key default gen_random_uuid(), v int)\
+                        """);
+            }
+        }
+
+        @AfterAll
+        void dropTables() throws SQLException {
+            first.sql("alter system reset ha.read_leases");
+            first.sql("drop database counted with (force)");
+        }
+
+        private static RoundTripCounter connect(InProcessNode node, String options)
+                throws SQLException {
+            return new RoundTripCounter(nodes, node, options);
+        }
+
+        private static void assertTakes(
+                RoundTripCounter session, long count, List<String> before, String sql)
+                throws Exception {
+            assertThat(session.fewest(before, sql, count)).as(sql).isEqualTo(count);
+        }
+
+        @Test
+        void onTheLeader_aReadTakesNone_andATransactionOne() throws Exception {
+            try (var session = connect(leading(), "")) {
+                assertTakes(session, 0, List.of(), READ);
+                assertTakes(session, 0, List.of("begin", UPDATE), READ);
+                assertTakes(session, 1, List.of(), UPDATE);
+                assertTakes(session, 1, List.of(), "begin; %s; %s; commit".formatted(READ, UPDATE));
+            }
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {"&preferQueryMode=simple", "&prepareThreshold=0", "&prepareThreshold=1"})
+        void throughAFollower_aStatementOnOneRowTakesOne_andACommitTwo(String protocol)
+                throws Exception {
+            try (var session = connect(following(), protocol)) {
+                assertTakes(session, 0, List.of(), "begin");
+                for (var statement : List.of(READ, UPDATE, READ + " for update", SERIAL)) {
+                    assertTakes(session, 1, BEGUN, statement);
+                }
+                assertTakes(session, 0, List.of("begin", READ), "commit");
+                assertTakes(session, 2, List.of("begin", UPDATE), "commit");
+                assertTakes(session, 3, List.of(), "insert into history values (?)");
+            }
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "update account set v = 0 where name = 'a1' returning id",
+                    "update account set v = 0 where id = -?",
+                    "delete from account where id = ?",
+                    READ + " limit 1 for share",
+                    "insert into account values (-?, 'new', 0)",
+                    "insert into account values (?) on conflict do nothing",
+                    "insert into account values (?) on conflict (id) do update set v = 0",
+                    "insert into history values (?, now())",
+                    "insert into identity_key (v) values (?)",
+                    "insert into random_key (v) values (?)"
+                })
+        void throughAFollower_otherStatementsOnOneRowTakeOneToo(String statement) throws Exception {
+            try (var session = connect(following(), "")) {
+                assertTakes(session, 1, BEGUN, statement);
+            }
+        }
+
+        /// One request proves the snapshot, and one locks the rows.
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "select id from account for update",
+                    "select id from account order by v limit 20 for update skip locked",
+                    "insert into account select generate_series(101, 200) on conflict do nothing",
+                    "insert into account select generate_series(101, 200) on conflict (id) do"
+                            + " update set v = 1",
+                    "merge into account using generate_series(101, 200) i on id = i when matched"
+                            + " then update set v = 1 when not matched then insert values (i)"
+                })
+        void throughAFollower_manyRowsAreLockedAtOnce(String statement) throws Exception {
+            try (var session = connect(following(), "")) {
+                assertTakes(session, 2, BEGUN, statement);
+            }
+        }
+
+        @Test
+        @Order(Integer.MAX_VALUE)
+        void withLeasesOnAllNodes_aReadThroughAFollowerTakesNone() throws Exception {
+            first.sql("alter system set ha.read_leases = 'all'");
+            try (var session = connect(following(), "")) {
+                assertTakes(session, 0, List.of(), READ);
+                assertTakes(session, 0, List.of("begin", UPDATE), READ);
+                assertTakes(session, 1, BEGUN, UPDATE);
+                assertTakes(session, 1, BEGUN, SERIAL);
+                assertTakes(session, 2, List.of("begin", UPDATE), "commit");
+            }
+        }
     }
 }

@@ -13,6 +13,11 @@ record ExecutionRows(Rows rows, Execution execution) implements Rows {
     }
 
     @Override
+    public void expect(long count) {
+        rows.expect(count);
+    }
+
+    @Override
     public void rewind() {
         rows.rewind();
     }

@@ -14,7 +14,9 @@ import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.table.OneRowLocks;
 import dev.mainstay.sql.txn.ReadProof;
+import dev.mainstay.sql.type.Types;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +116,42 @@ record PlannedStatement(
             case Plan.Modify modify -> isPoint(modify.input());
             default -> false;
         };
+    }
+
+    @Override
+    public boolean isPredictable() {
+        return past == null
+                && partitionLocks == null
+                && OneRowLocks.isPredictable(plan)
+                && parameterTypes.stream().noneMatch(PlannedStatement::isReadWithCatalog);
+    }
+
+    /// Whether the input of a type looks up names, or checks what a user has defined.
+    private static boolean isReadWithCatalog(int oid) {
+        var type = Types.of(oid);
+        var name = type == null ? null : type.name().replace("_", "");
+        return name == null || name.startsWith("reg") || name.equals("aclitem");
+    }
+
+    /// Returns this statement with the plan of one run.
+    PlannedStatement with(Plan.Statement chosen) {
+        return new PlannedStatement(
+                chosen,
+                failure,
+                null,
+                false,
+                parameterTypes,
+                columns,
+                accesses,
+                locks,
+                partitionLocks,
+                schemas,
+                routines,
+                proof,
+                policies,
+                made,
+                planningNanos,
+                past);
     }
 
     @Override

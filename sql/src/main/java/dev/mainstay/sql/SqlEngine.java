@@ -76,6 +76,8 @@ import dev.mainstay.sql.subscription.RemoteRelation;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.system.LargeObjectRows;
 import dev.mainstay.sql.system.SystemCatalog;
+import dev.mainstay.sql.table.EarlyEvaluation;
+import dev.mainstay.sql.table.OneRowLocks;
 import dev.mainstay.sql.table.RowChangeTexts;
 import dev.mainstay.sql.table.SortedLoad;
 import dev.mainstay.sql.table.StoredRewrite;
@@ -266,9 +268,25 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
+    public Prepared prove(Prepared prepared, @Nullable Object[] arguments, StatementContext work) {
+        var planned = (PlannedStatement) prepared;
+        try (var execution = execution(arguments, work)) {
+            var plan =
+                    new OneRowLocks(tables, execution)
+                            .prove(() -> planner.planToRun(planned, arguments, work));
+            return plan == null ? planned : planned.with(plan);
+        }
+    }
+
+    @Override
     public Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work) {
         var plan = planner.planToRun((PlannedStatement) prepared, arguments, work);
         var execution = execution(arguments, work);
+        if (!plan.isReadOnly()
+                && work.transaction().prefetch.isUseful()
+                && EarlyEvaluation.allowsReadAhead(plan)) {
+            execution.prefetchLocks();
+        }
         try {
             var rows =
                     plan.root() instanceof Plan.Modify update

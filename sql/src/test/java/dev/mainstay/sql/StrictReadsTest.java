@@ -133,6 +133,19 @@ class StrictReadsTest {
                 new Case("begin", "delete from plain", "delete from plain where a = 7", "DELETE 0"),
                 new Case("delete from plain", "update plain set m = 'sad' where a = 7", "UPDATE 0"),
                 new Case(
+                        "insert into plain values (8)",
+                        "select a from plain where a = 8 for update",
+                        "8"),
+                new Case(
+                        "update plain set m = 'sad'",
+                        "select m from plain where a = 7 for share",
+                        "sad"),
+                new Case(
+                        "begin",
+                        "alter type mood add value 'ok'",
+                        "update plain set m = 'ok' where a = 7",
+                        "UPDATE 1"),
+                new Case(
                         "update plain set m = 'sad'",
                         "delete from plain where a = 7 and m = 'sad'",
                         "DELETE 1"),
@@ -202,6 +215,32 @@ class StrictReadsTest {
     }
 
     @Test
+    void aLockThatAStaleSnapshotHasPredicted_isReleasedWithItsStatement() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("begin");
+        here.lag(false);
+        changeThere("update plain set m = 'sad'");
+
+        assertThat(ask("delete from plain where a = 7 and m is null")).startsWith("DELETE 0");
+        changeThere("select from plain for update nowait");
+    }
+
+    @Test
+    void throughAFollower_anInsertDrawsOnce_andOnlyIfItMay() {
+        here.setStandby(true);
+        there.setStandby(false);
+        var insert = "insert into plain values (nextval('s')) returning a";
+        assertThat(ask(insert)).startsWith("1\n");
+        ask("set role app");
+        assertThat(ask(insert)).startsWith("! 42501");
+        here.lag(false);
+        changeThere("grant usage on s to app");
+
+        assertThat(ask(insert)).startsWith("2\n");
+    }
+
+    @Test
     void aPlainInsert_doesNotFail_becauseItsSnapshotWasStale() {
         ask("begin; set local role app");
         here.lag(true);
@@ -238,8 +277,7 @@ class StrictReadsTest {
     void onlyTheBindThatArrivedWithItsParse_sharesItsStrictRead() {
         long before = here.proofs();
 
-        session.parse("", "select v from t", List.of());
-        session.expectBind("");
+        session.parseBeforeBind("", "select v from t", List.of());
         session.bind("first", "", new RowLimitTest.NoArguments(), new short[0]);
         assertThat(here.proofs()).isEqualTo(before + 1);
 

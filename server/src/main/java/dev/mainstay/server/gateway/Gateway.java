@@ -71,6 +71,11 @@ public interface Gateway {
         return false;
     }
 
+    /// Like [#whenStrict], with a read index that the caller has got from the leader.
+    default void whenAtIndex(long index, Deadline deadline, Consumer<Readiness> ready) {
+        whenStrict(deadline, ready);
+    }
+
     /// Calls `ready` on the event loop once this node's store contains `revision`.
     void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready);
 

@@ -318,6 +318,11 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
+    public void whenAtIndex(long index, Deadline deadline, Consumer<Readiness> ready) {
+        parts().reads.whenAtIndex(index, deadline, fence.guard(ready));
+    }
+
+    @Override
     public void whenAtRevision(long revision, Deadline deadline, Consumer<Readiness> ready) {
         parts().reads.whenAtRevision(revision, deadline, ready);
     }

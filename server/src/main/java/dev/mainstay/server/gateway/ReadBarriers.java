@@ -160,6 +160,10 @@ final class ReadBarriers {
         }
     }
 
+    void whenAtIndex(long index, Deadline deadline, Consumer<Readiness> ready) {
+        new Wait(deadline, ready).until(index);
+    }
+
     void whenCaughtUp(WakeUp<Readiness> applied) {
         machine.appliedIndex()
                 .whenAtLeast(log.committed().value(), new Wait(Deadline.now(), applied));

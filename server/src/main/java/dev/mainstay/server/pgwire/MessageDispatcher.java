@@ -85,10 +85,10 @@ final class MessageDispatcher {
             types.add(in.getInt());
         }
         in.finish();
-        boolean isBindWaiting = in.isFollowedBy('B');
-        session.parse(name, text, types);
-        if (isBindWaiting) {
-            session.expectBind(name);
+        if (in.isFollowedBy('B')) {
+            session.parseBeforeBind(name, text, types);
+        } else {
+            session.parse(name, text, types);
         }
         out.writeEmpty('1');
     }

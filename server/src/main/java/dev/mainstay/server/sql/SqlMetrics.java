@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql;
 
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.sql.commit.GatewayStore;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.sql.change.StoredSlot;
 import dev.mainstay.sql.service.Backends.Activity;
@@ -82,6 +83,13 @@ record SqlMetrics(
                 "sql_blocked_sessions",
                 "Sessions that wait for a lock or a synchronous standby.",
                 () -> count(session -> session.waitsFor() != null));
+        if (transactions.store() instanceof GatewayStore store) {
+            metrics.counter(
+                    "sql_leader_requests",
+                    "Requests for locks, sequence values and read indexes that this node has sent"
+                            + " to a leader.",
+                    store::leaderRequests);
+        }
         metrics.counter(
                 "sql_lock_waits",
                 "Ended waits for locks that this node grants.",

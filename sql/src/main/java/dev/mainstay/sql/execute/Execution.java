@@ -57,6 +57,7 @@ public final class Execution implements AutoCloseable {
     private int steps;
 
     private boolean areArgumentsVariable;
+    private boolean prefetchesLocks;
 
     /// @param transaction null only if no table is read
     /// @param arguments the values of `$1`, `$2` and so on
@@ -188,6 +189,15 @@ public final class Execution implements AutoCloseable {
 
     public boolean areArgumentsVariable() {
         return areArgumentsVariable;
+    }
+
+    /// Lets the steps that lock rows read their input ahead, and ask for many locks at a time.
+    public void prefetchLocks() {
+        prefetchesLocks = true;
+    }
+
+    public boolean prefetchesLocks() {
+        return prefetchesLocks;
     }
 
     /// Returns an execution parameter: a value that a step passes to the steps below it.

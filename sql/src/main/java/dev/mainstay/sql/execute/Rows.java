@@ -12,6 +12,10 @@ public interface Rows extends AutoCloseable {
     /// keeps a row must copy it. The values in it are immutable and may be kept.
     @Nullable Object @Nullable [] next();
 
+    /// Tells the node that its owner will pull so many more rows, if there are that many. A node
+    /// that locks rows may then ask for their locks together.
+    default void expect(long count) {}
+
     /// Restarts with the current execution parameters, like PostgreSQL's `ExecReScan`. Results that
     /// depend on no changed parameter may be reused.
     void rewind();

@@ -3,6 +3,7 @@ package dev.mainstay.sql.sequence;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.sequence.SequenceRequest.Answer;
 import dev.mainstay.sql.sequence.SequenceRequest.Kind;
+import dev.mainstay.sql.txn.LockPrefetch;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockOwner;
 
@@ -18,9 +19,11 @@ public final class SequenceAllocator {
         this.store = new SequenceStore(transactions);
     }
 
-    long next(Relation relation) {
-        return ask(new SequenceRequest(Kind.NEXT, SequenceDefinition.of(relation), 0, false))
-                .last();
+    /// @param prefetch may carry the request in its own message
+    long next(Relation relation, LockPrefetch prefetch) {
+        var request = new SequenceRequest(Kind.NEXT, SequenceDefinition.of(relation), 0, false);
+        var drawn = prefetch.draw(request::encode);
+        return (drawn == null ? ask(request) : Answer.decode(drawn)).last();
     }
 
     void set(Relation relation, long value, boolean isCalled) {

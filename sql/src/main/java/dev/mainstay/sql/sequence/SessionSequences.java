@@ -90,7 +90,7 @@ public final class SessionSequences implements Sequences {
     private long next(Relation seen) {
         checkWritable("nextval");
         var relation = locked(seen);
-        long value = allocator.next(relation);
+        long value = allocator.next(relation, env.session().current().transaction().prefetch);
         env.session().retries().save(new Saved(relation.oid()), () -> save(relation.oid()));
         given.put(relation.oid(), value);
         lastUsed = relation.oid();

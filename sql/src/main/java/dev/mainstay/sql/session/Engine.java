@@ -104,6 +104,11 @@ public interface Engine {
     /// @param mayReadOld whether to ignore such a change of a table that is only read
     boolean lockTables(Prepared prepared, boolean mayReadOld, StatementContext work);
 
+    /// Replaces a statement's unproven snapshot by a proven one, and prefetches its row locks in
+    /// the same round trip. Returns what to run with these arguments, unless the catalog has
+    /// changed.
+    Prepared prove(Prepared prepared, @Nullable Object[] arguments, StatementContext work);
+
     /// Starts a planned statement. A statement without result columns returns an empty row for each
     /// row that it changed.
     Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work);
@@ -208,6 +213,10 @@ public interface Engine {
         /// Whether the statement reads the relation and writes nothing, so that it runs only as its
         /// rows are fetched.
         boolean isQueryOf(int relation);
+
+        /// Whether [Engine#prove] can predict the statement's row locks, and reading its arguments
+        /// needs no catalog.
+        boolean isPredictable();
 
         /// Whether the statement neither writes nor locks rows, except in temporary tables.
         boolean isReadOnly();

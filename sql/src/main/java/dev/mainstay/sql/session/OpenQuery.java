@@ -49,6 +49,8 @@ public final class OpenQuery implements Rows {
             SessionContext context, CompiledStatement compiled, @Nullable Object[] arguments) {
         var plan = Objects.requireNonNull(compiled.prepared());
         var rows = context.engine().run(plan, arguments, context.work());
+        // A cursor or a function may stop at any row.
+        rows.expect(0);
         var query = new OpenQuery(context, plan, !plan.isReadOnly() && !compiled.isQuery(), rows);
         context.queries.add(query);
         return query;
@@ -79,6 +81,11 @@ public final class OpenQuery implements Rows {
         }
         events = context.env.events();
         return row;
+    }
+
+    @Override
+    public void expect(long count) {
+        rows.expect(count);
     }
 
     @Override

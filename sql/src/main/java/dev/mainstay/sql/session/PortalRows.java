@@ -58,6 +58,11 @@ public final class PortalRows {
         types = current;
     }
 
+    /// See [Rows#expect].
+    void expect(long count) {
+        source.expect(count);
+    }
+
     boolean isScrollable() {
         return isScrollable;
     }

@@ -86,7 +86,7 @@ final class PortalRunner {
             var portal =
                     newPortal(
                             "",
-                            compiler.compile(source, List.of()),
+                            context.postponed.allow(() -> compiler.compile(source, List.of())),
                             Session.NO_ARGUMENTS,
                             RunningStatement.TEXT,
                             Portal.Options.NONE);
@@ -134,7 +134,10 @@ final class PortalRunner {
                             + expected);
         }
         if (!compiled.isEmpty()) {
-            compiled = isCurrent ? compiled : compiler.refresh(compiled);
+            compiled =
+                    isCurrent
+                            ? compiled
+                            : context.postponed.allow(() -> compiler.refresh(named.compiled));
             named.compiled = compiled;
             named.countRun(context.settings);
         }
@@ -228,6 +231,10 @@ final class PortalRunner {
         // A retry would drop the replies to the messages that have followed the Execute.
         boolean isLast = retryAtSync != null && endOfExecute == client.position();
         runWithRetry(isLast ? retryAtSync : null, this::commitImplicit);
+        var transaction = context.block.begun();
+        if (transaction != null) {
+            transaction.locks().releasePrefetched();
+        }
         forgetAttempt();
     }
 
@@ -278,6 +285,7 @@ final class PortalRunner {
     private @Nullable String send(
             Portal portal, RunningStatement running, short[] formats, long max) {
         var columns = portal.columns();
+        portal.rows().expect(columns == null || max == 0 ? Long.MAX_VALUE : max);
         for (long count = 0; columns == null || max == 0 || count < max; count++) {
             var row = portal.rows().next();
             if (row == null) {

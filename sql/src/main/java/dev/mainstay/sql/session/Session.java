@@ -126,9 +126,14 @@ public final class Session implements AutoCloseable {
         context.statements.add(name, context.compiler.compile(source, types), false);
     }
 
-    /// Reports that the next message is a Bind, which had arrived before `statement` was parsed.
-    public void expectBind(String statement) {
-        portals.shareSnapshot(context.statements.get(statement).compiled);
+    /// Handles a Parse that has arrived together with the Bind that follows it.
+    public void parseBeforeBind(String name, String text, List<Integer> types) {
+        var parsed =
+                context.postponed.allow(() -> {
+                    parse(name, text, types);
+                    return context.statements.get(name).compiled;
+                });
+        portals.shareSnapshot(parsed);
     }
 
     /// Handles Bind.

@@ -74,6 +74,7 @@ public final class SessionContext {
     final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
     public final StatementAttempt attempt = new StatementAttempt();
+    public final PostponedProof postponed = new PostponedProof(this);
     public final SessionAsOf asOf = new SessionAsOf(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.
@@ -189,6 +190,7 @@ public final class SessionContext {
             return;
         }
         statement++;
+        postponed.forget();
         if (block.awaitAsyncCommits(needed.readsRows(), cancellation::check)) {
             lostCommits.report();
         }
@@ -202,6 +204,12 @@ public final class SessionContext {
         env.begin(block.beginStatement(proof));
         isProvenSince = isInside || proof == ReadProof.FIRST;
         unproven = proof.isDeferred() ? statement : -1;
+    }
+
+    /// Notes that a proven snapshot has replaced that of the current statement.
+    void noteProvenSnapshot() {
+        env.forgetCatalog();
+        isProvenSince = true;
     }
 
     /// Returns whether the current statement may have an unproven snapshot.

@@ -137,7 +137,10 @@ public final class StatementCompiler {
             List<Integer> types,
             @Nullable VariableResolver variables) {
         var guess = guess(source.statement());
-        context.beginStatement(guess);
+        boolean isPostponed = context.postponed.begin(source.statement(), null);
+        if (!isPostponed) {
+            context.beginStatement(guess);
+        }
         var inner =
                 planned.equals(source.statement())
                         ? source
@@ -151,11 +154,14 @@ public final class StatementCompiler {
         } catch (SqlException e) {
             // An unproven snapshot may lack an object that another node has just created, so the
             // statement is then planned again below, with a proven snapshot.
-            if (guess == ReadProof.FIRST) {
+            if (guess == ReadProof.FIRST && !isPostponed) {
                 throw e;
             }
         }
-        if (prepared == null || prepared.proof().compareTo(guess) > 0) {
+        if (prepared == null
+                || (isPostponed
+                        ? !prepared.isPredictable()
+                        : prepared.proof().compareTo(guess) > 0)) {
             context.beginStatement(true);
             if (prepared == null || prepared.catalogEpoch() != context.view().epoch()) {
                 prepared = context.engine().prepare(inner, types, variables, context.work());
@@ -221,7 +227,9 @@ public final class StatementCompiler {
         if (prepared == null) {
             return null;
         }
-        context.beginStatement(known.proof());
+        if (!context.postponed.begin(known.source().statement(), prepared)) {
+            context.beginStatement(known.proof());
+        }
         boolean isCurrent =
                 prepared.catalogEpoch() == context.view().epoch()
                         && !prepared.isOutdated(context.engineServices.activity())

@@ -3,8 +3,10 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.kind.LockStrength;
+import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.Recheck;
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +22,22 @@ final class LockedRows implements Rows {
     private final List<Recheck.Table> tables;
     private final RecheckRun recheck;
 
+    /// See [#expect].
+    private long expected;
+
     LockedRows(Plan.LockRows plan, TableLayouts layouts, Execution execution) {
-        input = execution.open(plan.input());
+        var rows = execution.open(plan.input());
+        boolean skips =
+                plan.locks().stream()
+                        .anyMatch(lock -> lock.waitPolicy() == LockWaitPolicy.SKIP_LOCKED);
+        input =
+                execution.prefetchesLocks() && (!skips || plan.locks().size() == 1)
+                        ? new LockingReadAhead(
+                                rows,
+                                execution.transaction(),
+                                row -> locksOf(plan, row, execution),
+                                skips)
+                        : rows;
         for (var lock : plan.locks()) {
             locks.add(
                     new RowLock(
@@ -32,7 +48,18 @@ final class LockedRows implements Rows {
         recheck = new RecheckRun(plan.recheck(), locks, execution);
     }
 
-    private static RowLockMode strength(LockStrength clause) {
+    private static List<LockRequest> locksOf(
+            Plan.LockRows plan, @Nullable Object[] row, Execution execution) {
+        var requests = new ArrayList<LockRequest>(1);
+        for (var lock : plan.locks()) {
+            if (row[lock.keyColumn()] instanceof byte[] key) {
+                execution.transaction().prefetch.add(key, strength(lock.strength()), requests);
+            }
+        }
+        return requests;
+    }
+
+    static RowLockMode strength(LockStrength clause) {
         return switch (clause) {
             case UPDATE -> RowLockMode.UPDATE;
             case NO_KEY_UPDATE -> RowLockMode.NO_KEY_UPDATE;
@@ -50,8 +77,19 @@ final class LockedRows implements Rows {
             }
             @Nullable Object @Nullable [] row = lock(read);
             if (row != null) {
+                if (expected > 0) {
+                    expect(expected - 1);
+                }
                 return row;
             }
+        }
+    }
+
+    @Override
+    public void expect(long count) {
+        expected = count;
+        if (input instanceof LockingReadAhead ahead) {
+            ahead.expect(count);
         }
     }
 

@@ -12,6 +12,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,13 @@ final class MergedRows implements Rows {
         this.foreignKeys = foreignKeys;
         this.root = root;
         transaction = execution.transaction();
-        input = execution.open(plan.input());
+        var rows = execution.open(plan.input());
+        if (execution.prefetchesLocks()) {
+            var ofInsert = new NewRowLocks(plan, root.writer.layout(), execution);
+            input = LockingReadAhead.ofAll(rows, transaction, row -> locksOf(row, ofInsert));
+        } else {
+            input = rows;
+        }
         lock =
                 new RowLock(
                         plan.table(),
@@ -95,6 +102,24 @@ final class MergedRows implements Rows {
             }
         }
         return null;
+    }
+
+    /// Predicts the locks that [#merge] will take.
+    private List<LockRequest> locksOf(@Nullable Object[] read, NewRowLocks ofInsert) {
+        var step = choose(read[plan.keyColumn()] != null, read);
+        if (step == null) {
+            return List.of();
+        }
+        if (read[plan.keyColumn()] instanceof byte[] key) {
+            var requests = new ArrayList<LockRequest>(1);
+            boolean isDelete = step.plan.command() == Query.Command.DELETE;
+            transaction.prefetch.add(
+                    key, isDelete ? RowLockMode.REMOVAL : RowLockMode.REWRITE, requests);
+            return requests;
+        }
+        @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
+        fill(step, read, root, added);
+        return ofInsert.of(added, -1).requests();
     }
 
     /// Merges one source row and returns whether it wrote a row. As in PostgreSQL, the version that

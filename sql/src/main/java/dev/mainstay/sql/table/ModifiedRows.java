@@ -52,7 +52,7 @@ final class ModifiedRows implements Rows {
         this.root = root;
         triggers = root.writer.triggers;
         transaction = execution.transaction();
-        input = execution.open(plan.input());
+        input = openInput();
         values = Evaluators.compile(plan.values(), execution);
         returning = LargeValues.compile(plan.returning(), execution);
         lastWrite = LastWrite.of(execution);
@@ -70,6 +70,16 @@ final class ModifiedRows implements Rows {
                         LockWaitPolicy.BLOCK,
                         execution);
         conflict = plan.conflict() == null ? null : new ConflictAction(plan.conflict(), execution);
+    }
+
+    /// A plain INSERT needs no read-ahead, because it does not wait for the locks of its keys.
+    private Rows openInput() {
+        var rows = execution.open(plan.input());
+        if (plan.conflict() == null || !execution.prefetchesLocks()) {
+            return rows;
+        }
+        var locks = new NewRowLocks(plan, root.writer.layout(), execution);
+        return LockingReadAhead.ofAll(rows, transaction, row -> locks.of(row, -1).requests());
     }
 
     /// For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.

@@ -43,6 +43,7 @@ public final class StoredTables implements TableAccess {
     private final CatalogHistory pastCatalogs = new CatalogHistory();
     public final CatalogStatistics.Cache statistics = new CatalogStatistics.Cache();
     private final RowNumbers numbers;
+    private final TableCounts.Counts uncounted = new TableCounts().of(0);
     final ModifiedRowCounts modified;
 
     public StoredTables(TransactionManager transactions) {
@@ -72,6 +73,12 @@ public final class StoredTables implements TableAccess {
         var bitmap = plan.entries().bitmap();
         return new IndexScan(
                 plan, source, execution, counts, bitmap == null ? null : scan(bitmap, execution));
+    }
+
+    /// Opens a scan of a btree that the statistics do not count.
+    Rows scanUncounted(Plan.IndexScan plan, Execution execution) {
+        var source = beginScan(plan.table(), plan.index(), execution);
+        return new IndexScan(plan, source, execution, uncounted, null);
     }
 
     @Override

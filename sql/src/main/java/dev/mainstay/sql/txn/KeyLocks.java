@@ -174,6 +174,7 @@ public final class KeyLocks {
 
     /// Abandons the requests, because the writes that needed them are being rolled back.
     void giveUp() {
+        transaction.locks.releasePrefetched();
         if (!checks.isEmpty()) {
             checks.clear();
             transaction.locks.awaitPipelined(false);

@@ -55,6 +55,7 @@ public final class Transaction {
     private final DeferredChecks deferred = new DeferredChecks();
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
     private final KeyLocks keyLocks;
+    public final LockPrefetch prefetch;
     final ReusedKeys reusedKeys;
 
     private int command;
@@ -92,6 +93,7 @@ public final class Transaction {
         readSet = new ReadSet(store, buffer, privateRanges, temp, heapLimit / 2);
         tables = new TablesInUse(this, store, readSet);
         keyLocks = new KeyLocks(this, store);
+        prefetch = new LockPrefetch(this, store);
         moves = new RowMoves(this, store, privateRanges, temp, collectionLimit());
         reusedKeys = new ReusedKeys(store);
         savepoints = new Savepoints(this);

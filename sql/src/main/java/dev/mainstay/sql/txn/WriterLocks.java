@@ -147,7 +147,9 @@ public final class WriterLocks {
         if (!transaction.isOwn(row)) {
             transaction.checkCancelled();
             var request = new LockRequest(Key.wrap(row), strength.mode());
-            locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
+            if (!locks.wasFree(request)) {
+                locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
+            }
         }
     }
 

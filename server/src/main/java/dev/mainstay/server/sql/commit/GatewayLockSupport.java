@@ -1,13 +1,21 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.sql.txn.store.TransactionStatus;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
+import java.util.function.Consumer;
 
 /// What both ends of a lock stream need of their node's gateway. Thread-safe.
 final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionService.LocalLog {
+    /// After this long, the other node tries to get its proof in the usual way.
+    private static final Duration PROOF_TIMEOUT = Duration.ofSeconds(1);
+
     private final Gateway gateway;
     private final GatewayWaits waits;
 
@@ -24,6 +32,21 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     }
 
     @Override
+    public void awaitIndex(long index) {
+        waits.awaitIndex(index);
+    }
+
+    @Override
+    public long index() {
+        return gateway.store().position().index();
+    }
+
+    @Override
+    public Duration timeout() {
+        return waits.timeout;
+    }
+
+    @Override
     public long tryNewId() {
         var id = gateway.newId();
         return id.isNodeGenerated() ? id.low() : 0;
@@ -37,6 +60,16 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
     @Override
     public long revision() {
         return gateway.store().position().revision();
+    }
+
+    @Override
+    public void whenProven(boolean isStrict, Consumer<Boolean> done) {
+        WakeUp<Readiness> ready = readiness -> done.accept(readiness instanceof Readiness.Ready);
+        if (isStrict) {
+            gateway.whenStrict(Deadline.in(PROOF_TIMEOUT), ready);
+        } else {
+            gateway.whenLeased(Deadline.in(PROOF_TIMEOUT), ready);
+        }
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class GatewayStore implements ReplicatedStore {
         this.formats = formats;
         this.link = link;
         waits = new GatewayWaits(gateway, timeout);
-        views = new ReadViews(gateway, link, waits);
+        views = new ReadViews(gateway, formats, link, waits);
         standbyWait = new StandbyWait(gateway, link);
         recovery = new LockRecovery(gateway, formats, link);
         lockSupport = new GatewayLockSupport(gateway, waits);
@@ -96,6 +96,11 @@ public final class GatewayStore implements ReplicatedStore {
     @Override
     public void tryCatchUp() {
         views.tryCatchUp();
+    }
+
+    @Override
+    public boolean holdsReadLease() {
+        return gateway.holdsReadLease();
     }
 
     @Override
@@ -193,6 +198,11 @@ public final class GatewayStore implements ReplicatedStore {
     @Override
     public LockOwner openRemoteOwner(int session) {
         return link.newLockOwner(waits.awaitLeader(), session, lockSupport);
+    }
+
+    /// See [LeaderLink#requests].
+    public long leaderRequests() {
+        return link.requests();
     }
 
     /// Returns what the locks of other nodes need of this node's log.

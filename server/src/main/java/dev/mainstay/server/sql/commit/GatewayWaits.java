@@ -56,6 +56,10 @@ final class GatewayWaits {
         }
     }
 
+    void awaitIndex(long index) {
+        awaitReady(ready -> gateway.whenAtIndex(index, deadline(), ready));
+    }
+
     /// Waits for everything that this node knows to be committed.
     void catchUp() {
         var applied = new BlockingReply<Readiness>();

@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.sql.error.SqlErrors;
@@ -29,11 +30,13 @@ final class ReadViews {
     private final Gateway gateway;
     private final LeaderLink link;
     private final GatewayWaits waits;
+    private final LeasedReads leased;
 
     /// The newest LSN that was read from the leader. Later reads must not see an older state.
     private final AtomicLong newestLsnRead = new AtomicLong();
 
-    ReadViews(Gateway gateway, LeaderLink link, GatewayWaits waits) {
+    ReadViews(Gateway gateway, FormatGate formats, LeaderLink link, GatewayWaits waits) {
+        leased = new LeasedReads(gateway, formats, link, waits);
         this.gateway = gateway;
         this.link = link;
         this.waits = waits;
@@ -50,7 +53,7 @@ final class ReadViews {
         waits.awaitPosition(recency.lsn());
         switch (recency.mode()) {
             case STRICT -> waits.awaitReady(ready -> gateway.whenStrict(waits.deadline(), ready));
-            case LEASED -> waits.awaitReady(ready -> gateway.whenLeased(waits.deadline(), ready));
+            case LEASED -> leased.await();
             case BOUNDED -> {
                 var elsewhere = openOnLeaderIfStale(recency);
                 if (elsewhere != null) {

@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,7 +29,9 @@ public final class LeaderLink implements AutoCloseable {
 
     private static final Duration RENEWAL = Duration.ofMillis(500);
     private static final long BLOCKERS_MILLIS = 1_000;
+    private static final long READ_INDEX_MILLIS = 1_000;
 
+    private final LongAdder requests = new LongAdder();
     private final long group;
     private final Function<Member, Channel> channels;
     private final Executor eventLoop;
@@ -90,6 +94,24 @@ public final class LeaderLink implements AutoCloseable {
         return new RemoteLockOwner(streamToLeader(leader), session, status.get(), store);
     }
 
+    /// Asks the leader for an index that covers every commit acknowledged so far. Returns -1 if it
+    /// gives none in time. Needs `Feature.COMBINED_LOCK_REQUESTS`.
+    public long readIndex(Member leader) {
+        try {
+            var answer = streamToLeader(leader).callAsync(LinkProtocol.Op.READ_INDEX, _ -> {}, 0);
+            var response = LinkStream.await(answer, READ_INDEX_MILLIS);
+            return response == null ? -1 : response.in().int64();
+        } catch (LostException _) {
+            return -1;
+        }
+    }
+
+    /// Returns how many requests for locks, sequence values and read indexes this node has sent to
+    /// a leader.
+    public long requests() {
+        return requests.sum();
+    }
+
     /// Returns the sessions that a session waits for; empty if `leader` does not answer.
     public List<Integer> blockers(Member leader, int session) {
         var found = new ArrayList<Integer>();
@@ -120,6 +142,12 @@ public final class LeaderLink implements AutoCloseable {
     public interface LocalStore {
         /// Waits until this node has applied a revision.
         void awaitRevision(long revision);
+
+        /// Waits until this node has applied an entry of the log.
+        void awaitIndex(long index);
+
+        /// Returns how long a statement waits for the leader.
+        Duration timeout();
 
         /// Returns a new transaction id, or 0 if the node cannot make one yet.
         long tryNewId();
@@ -177,7 +205,7 @@ public final class LeaderLink implements AutoCloseable {
         if (current != null && !current.isBroken() && current.isTo(member)) {
             return current;
         }
-        var next = new LinkStream(group, member, 0, eventLoop);
+        var next = new LinkStream(group, member, 0, eventLoop, () -> {});
         next.open(channels.apply(member));
         others.put(member.id(), next);
         return next;
@@ -196,7 +224,7 @@ public final class LeaderLink implements AutoCloseable {
             }
             current.retire();
         }
-        var next = new LinkStream(group, leader, now.term, eventLoop);
+        var next = new LinkStream(group, leader, now.term, eventLoop, requests::increment);
         next.open(channels.apply(leader));
         if (now.hasLockTerms()) {
             next.renewLease(now.revision, true);

@@ -99,7 +99,11 @@ final class LinkProtocol {
         /// Like OPEN, with an id under which the owner may commit without GUARD.
         OPEN_WRITER('W'),
         /// Like RELEASE, once a commit is applied. There is no response if the commit fails.
-        RELEASE_COMMITTED('F');
+        RELEASE_COMMITTED('F'),
+        /// Carries a `LockBatch`; see [RemoteLockBatch].
+        TAKE_BATCH('B'),
+        /// Asks for a read index, which the leader's lease may prove. The response is -1 for none.
+        READ_INDEX('I');
 
         final char letter;
 

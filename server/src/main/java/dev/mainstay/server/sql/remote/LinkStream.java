@@ -47,6 +47,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     private final TxnId lease;
     private final Member leader;
     private final Executor eventLoop;
+    private final Runnable onRequest;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, CompletableFuture<Response>> open = new ConcurrentHashMap<>();
 
@@ -72,7 +73,9 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     }
 
     /// @param term in which the member leads; 0 for a stream that carries no locks
-    LinkStream(long group, Member leader, long term, Executor eventLoop) {
+    /// @param onRequest runs for each request that expects a response, except for the lease
+    LinkStream(long group, Member leader, long term, Executor eventLoop, Runnable onRequest) {
+        this.onRequest = onRequest;
         this.term = term;
         var random = UUID.randomUUID();
         // Never 0 in the high half, which is reserved for the ids that nodes generate.
@@ -173,6 +176,9 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
             var _ =
                     awaited.orTimeout(millis, TimeUnit.MILLISECONDS)
                             .whenComplete((_, _) -> open.remove(number));
+        }
+        if (op != Op.LEASE) {
+            onRequest.run();
         }
         send(number, op, content);
         if (isBroken) {

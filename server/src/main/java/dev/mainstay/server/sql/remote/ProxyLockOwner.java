@@ -99,6 +99,13 @@ final class ProxyLockOwner {
         return current;
     }
 
+    /// Throws [LostException] unless this node leads in the owner's term.
+    void checkOpen() {
+        if (open().isLost()) {
+            throw new LostException();
+        }
+    }
+
     /// Takes a lock without waiting. Returns false if it is not free, or an earlier request has not
     /// ended.
     boolean takeNow(LockRequest request) {

@@ -4,6 +4,8 @@ import dev.mainstay.server.sql.remote.LeaderLink.LocalStore;
 import dev.mainstay.server.sql.remote.LeaderLink.NodeStatus;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
@@ -178,6 +180,23 @@ final class RemoteLockOwner implements LockOwner {
         }
         store.awaitRevision(newest);
         return taken;
+    }
+
+    /// The leader waits for no lock here, so its silence means that this node is cut off.
+    @Override
+    public LockBatch.Reply takeBatch(LockBatch batch) {
+        if (!combinesRequests) {
+            return LockBatch.Reply.NONE;
+        }
+        prepare(true);
+        var answer = begin(Op.TAKE_BATCH, out -> RemoteLockBatch.write(batch, out));
+        var response = LinkStream.await(answer, store.timeout().toMillis());
+        if (response == null) {
+            throw StatementErrors.noLeader().withDetail("The leader does not answer this node.");
+        }
+        isGuarded = commitId != 0;
+        store.awaitIndex(response.in().int64());
+        return RemoteLockBatch.readReply(response.in());
     }
 
     private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {

@@ -150,6 +150,8 @@ final class RemoteNode implements StreamObserver<byte[]> {
             case LEASE -> respond(number, () -> locks.renewLease(in));
             case CACHE -> respond(number, () -> locks.grantToCache(in));
             case RETURN -> respond(number, () -> locks.takeBack(in));
+            case TAKE_BATCH -> serve(number, locks.readBatch(in));
+            case READ_INDEX -> sendReadIndex(number);
             case BLOCKERS -> respond(number, () -> blockers((int) in.int64()));
             case RECOVER -> {
                 long term = in.int64();
@@ -178,6 +180,33 @@ final class RemoteNode implements StreamObserver<byte[]> {
                     RELEASE ->
                     respond(number, () -> locks.serve(op, in, work -> later(number, work)));
         }
+    }
+
+    private void serve(long number, RemoteLockBatch batch) {
+        Supplier<byte[]> work =
+                () -> {
+                    batch.serve(reply -> respond(number, () -> reply));
+                    return DEFERRED;
+                };
+        if (batch.mayBlock()) {
+            contained(number, work);
+        } else {
+            respond(number, work);
+        }
+    }
+
+    private void sendReadIndex(long number) {
+        var log = service.log();
+        service.commitAwaited().run();
+        log.whenProven(
+                false,
+                isProven ->
+                        respond(
+                                number,
+                                () ->
+                                        new ByteSink(8)
+                                                .int64(isProven ? log.index() : -1)
+                                                .toByteArray()));
     }
 
     private void recall(Key table) {

@@ -83,6 +83,11 @@ final class RemoteNodeLocks {
         return DONE;
     }
 
+    /// Reads an [Op#TAKE_BATCH].
+    RemoteLockBatch readBatch(ByteSource in) {
+        return new RemoteLockBatch(proxy(in.varint()), RemoteLockBatch.read(in), service);
+    }
+
     /// Handles one request. Returns the response at once where it can, so that this thread decides
     /// the order; otherwise passes the work to `threads` and returns [RemoteNode#DEFERRED].
     byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> threads) {
@@ -137,6 +142,8 @@ final class RemoteNodeLocks {
                     LEASE,
                     CACHE,
                     RETURN,
+                    TAKE_BATCH,
+                    READ_INDEX,
                     SEQUENCE,
                     PROGRESS,
                     SESSIONS,

@@ -11,6 +11,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -44,6 +45,15 @@ public final class RemoteSessionService {
     public interface LocalLog {
         /// Returns the newest revision applied here.
         long revision();
+
+        /// Returns the index of the last entry applied here.
+        long index();
+
+        /// Passes true once this node has applied every commit that was acknowledged before this
+        /// call, or false if it cannot prove that soon. Calls `done` on any thread.
+        ///
+        /// @param isStrict whether a majority must confirm it, even under a read lease
+        void whenProven(boolean isStrict, Consumer<Boolean> done);
 
         /// Runs an action, on any thread, once this node has applied a successful commit with this
         /// id. The action must not block, and may run twice. Returns how to end the wait.

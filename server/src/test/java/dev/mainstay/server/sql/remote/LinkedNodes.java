@@ -12,12 +12,14 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /// A leader and a follower over one store in memory, with the link by which the follower's
 /// transactions take their locks.
@@ -75,6 +77,26 @@ final class LinkedNodes implements LeaderLink.LocalStore, RemoteSessionService.L
     @Override
     public void awaitRevision(long revision) {
         // The nodes share their store.
+    }
+
+    @Override
+    public void awaitIndex(long index) {
+        // The nodes share their store.
+    }
+
+    @Override
+    public long index() {
+        return 0;
+    }
+
+    @Override
+    public Duration timeout() {
+        return Duration.ofMinutes(1);
+    }
+
+    @Override
+    public void whenProven(boolean isStrict, Consumer<Boolean> done) {
+        done.accept(true);
     }
 
     @Override

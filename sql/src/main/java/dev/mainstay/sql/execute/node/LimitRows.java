@@ -20,6 +20,10 @@ final class LimitRows implements Rows {
     private final @Nullable RowOrder ties;
     private boolean hasBegun;
     private long left;
+
+    /// See [#expect]. The step above a subquery with a limit usually takes all its rows.
+    private long expected = Long.MAX_VALUE;
+
     private @Nullable Object @Nullable [] last;
 
     LimitRows(Plan.Limit plan, Execution execution) {
@@ -51,6 +55,7 @@ final class LimitRows implements Rows {
                 count(offset, 0, "OFFSET", SqlState.INVALID_ROW_COUNT_IN_RESULT_OFFSET_CLAUSE);
         left = count(limit, Long.MAX_VALUE, "LIMIT", SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE);
         last = null;
+        input.expect(Math.min(expected, left));
         for (long i = 0; i < skipped && left > 0; i++) {
             execution.checkCancelled();
             if (input.next() == null) {
@@ -79,6 +84,14 @@ final class LimitRows implements Rows {
             return null;
         }
         return row;
+    }
+
+    @Override
+    public void expect(long count) {
+        expected = count;
+        if (hasBegun) {
+            input.expect(Math.min(count, left));
+        }
     }
 
     @Override

@@ -35,6 +35,11 @@ final class ProjectRows implements Rows {
     }
 
     @Override
+    public void expect(long count) {
+        input.expect(count);
+    }
+
+    @Override
     public void rewind() {
         input.rewind();
     }

@@ -155,12 +155,13 @@ public final class StatementDispatcher implements Dispatcher {
     }
 
     private RunningStatement query(
-            CompiledStatement compiled, PreparableStmt statement, @Nullable Object[] arguments) {
-        var plan = planOf(compiled);
+            CompiledStatement bound, PreparableStmt statement, @Nullable Object[] arguments) {
         context.modes.markUsed();
-        if (!plan.isReadOnly()) {
+        if (!planOf(bound).isReadOnly()) {
             context.modes.checkWritable(CommandTag.of(statement));
         }
+        var compiled = context.postponed.finish(bound, arguments);
+        var plan = planOf(compiled);
         var rows = OpenQuery.start(context, compiled, arguments);
         if (plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven()) {
             return changeOneRow(compiled, statement, arguments, rows);

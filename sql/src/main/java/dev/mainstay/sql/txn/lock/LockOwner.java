@@ -56,6 +56,12 @@ public interface LockOwner {
         return requests.stream().takeWhile(request -> take(request, false, 0)).toList();
     }
 
+    /// Serves a batch in one round trip. An owner may leave the proof and the draw to its caller.
+    default LockBatch.Reply takeBatch(LockBatch batch) {
+        var taken = batch.take(null, request -> take(request, false, 0), this::reduce);
+        return new LockBatch.Reply(taken, false, null);
+    }
+
     /// Waits for all locks that [#takePipelined] requested.
     ///
     /// @param isWanted if false, abandons the requests that still wait, and never fails

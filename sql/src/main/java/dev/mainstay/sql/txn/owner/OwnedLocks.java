@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn.owner;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
 import dev.mainstay.sql.txn.lock.LockRequest;
@@ -43,6 +44,7 @@ public final class OwnedLocks {
     private final AtomicBoolean isRecovering = new AtomicBoolean();
 
     private final HeldLocks held;
+    private final PrefetchedLocks prefetched;
 
     /// The requests that [#takePipelined] has sent, and the owner through which it sent them.
     private final List<LockRequest> pending = new ArrayList<>(0);
@@ -83,6 +85,7 @@ public final class OwnedLocks {
         this.deadlockMillis = deadlockMillis;
         this.owners = owners;
         held = new HeldLocks(owners.temp, owners.heapLimit);
+        prefetched = new PrefetchedLocks(held);
         this.session = session;
         this.isOnNode = isOnNode;
     }
@@ -100,6 +103,7 @@ public final class OwnedLocks {
 
     /// Clears an earlier cancellation, so that the new statement can wait for locks.
     public void beginStatement() {
+        prefetched.release();
         if (isCancelled) {
             isCancelled = false;
             var present = owner;
@@ -140,13 +144,42 @@ public final class OwnedLocks {
             checkKept(!request.isForReading());
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
             boolean isTaken =
-                    (isCacheable(request) && present.takeCached(request))
-                            || present.take(request, wait == LockWait.BLOCK, timeoutNanos);
+                    prefetched.claim(present, request)
+                            || (isCacheable(request) && present.takeCached(request))
+                            || askLeader(present, request, wait);
             if (isTaken) {
                 record(present, List.of(request));
             }
             return isTaken;
         });
+    }
+
+    private boolean askLeader(LockOwner present, LockRequest request, LockWait wait) {
+        if (wait == LockWait.NEVER) {
+            return !prefetched.isBusy(request) && present.take(request, false, timeoutNanos);
+        }
+        prefetched.release();
+        return present.take(request, true, timeoutNanos);
+    }
+
+    /// Asks for locks that the statement will probably take; see [PrefetchedLocks]. Tries only
+    /// once, and gets nothing if the leader is lost.
+    public LockBatch.Reply prefetch(LockBatch batch) {
+        try {
+            return prefetched.fetch(currentOwner(), batch);
+        } catch (LostException _) {
+            return LockBatch.Reply.NONE;
+        }
+    }
+
+    /// Whether the last [#prefetch] of this statement has found a lock free.
+    public boolean wasFree(LockRequest request) {
+        return prefetched.isFree(request);
+    }
+
+    /// Releases the locks of [#prefetch] that the statement has not taken.
+    public void releasePrefetched() {
+        prefetched.release();
     }
 
     /// The leader would refuse to cache a table on which this owner has a strong lock.
@@ -159,6 +192,7 @@ public final class OwnedLocks {
         return atLeader(present -> {
             checkKept(true);
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
+            prefetched.release();
             var locked = present.takeFollowing(row, mode, wait == LockWait.BLOCK, timeoutNanos);
             if (locked != null) {
                 record(present, List.of(new LockRequest(locked.key(), mode)));
@@ -193,9 +227,10 @@ public final class OwnedLocks {
 
     public boolean takePipelined(LockRequest request) {
         var present = pending.isEmpty() ? owner : pendingAt;
-        if (present == null || holds(request)) {
+        if (present == null || holds(request) || prefetched.isFree(request)) {
             return false;
         }
+        prefetched.release();
         present.setDeadlockTimeout(deadlockMillis.getAsLong());
         if (!present.takePipelined(request, timeoutNanos)) {
             return false;
@@ -251,6 +286,7 @@ public final class OwnedLocks {
 
     /// Releases all but the given modes of the given keys. Never fails.
     public void reduce(Map<Key, Integer> kept) {
+        prefetched.forget(kept);
         mutex.lock();
         try {
             var forgotten = held.reduce(kept);
@@ -521,6 +557,7 @@ public final class OwnedLocks {
         }
         held.clear();
         held.forgetMarks();
+        prefetched.clear();
         releasingCommit = null;
         loss = Loss.NONE;
     }

@@ -33,6 +33,11 @@ public interface ReplicatedStore {
         open(Recency.STRICT).close();
     }
 
+    /// Returns whether a view of [Recency#LEASED] would cost no message now. This is only a hint.
+    default boolean holdsReadLease() {
+        return false;
+    }
+
     /// Whether every member of the cluster knows the feature. Once true, the answer stays true.
     /// Does not wait.
     boolean allows(Feature feature);
