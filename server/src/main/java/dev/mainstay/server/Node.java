@@ -273,7 +273,7 @@ public final class Node implements AutoCloseable {
     long roundTrips() {
         return core.log.gauges().getOrDefault("readindex.rounds", 0.0).longValue()
                 + sqlDependencies.link().requests()
-                + (leads() ? gateway.store().position().index() : 0);
+                + (leads() ? core.log.committed().value() : 0);
     }
 
     private static SnapshotSource.SnapshotFile made(EtcdSnapshot.SnapshotFile snapshot) {

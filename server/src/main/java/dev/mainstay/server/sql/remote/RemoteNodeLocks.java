@@ -95,6 +95,10 @@ final class RemoteNodeLocks {
         if (cache != null && AFTER_COMMIT.contains(op) && !proxies.containsKey(name)) {
             return DONE;
         }
+        return serve(op, name, in, threads);
+    }
+
+    private byte[] serve(Op op, long name, ByteSource in, Consumer<Supplier<byte[]>> threads) {
         var owner = proxy(name);
         Consumer<Supplier<byte[]>> later = work -> threads.accept(owner.inTurn(work));
         switch (op) {
@@ -104,9 +108,7 @@ final class RemoteNodeLocks {
                 owner.expectCommit(new TxnId(0, in.int64()));
             }
             case RELEASE_COMMITTED -> {
-                Runnable committed = () -> threads.accept(() -> release(name, owner, true));
-                var id = new TxnId(in.int64(), in.int64());
-                owner.setCommitWatch(service.log().whenCommitted(id, committed));
+                watchCommit(owner, in, () -> threads.accept(() -> release(name, owner, true)));
                 return RemoteNode.DEFERRED;
             }
             case TAKE, TAKE_EXACT -> {
@@ -153,6 +155,11 @@ final class RemoteNodeLocks {
                     throw new IllegalArgumentException("not about a lock owner: " + op);
         }
         return DONE;
+    }
+
+    private void watchCommit(ProxyLockOwner owner, ByteSource in, Runnable committed) {
+        var id = new TxnId(in.int64(), in.int64());
+        owner.setCommitWatch(service.log().whenCommitted(id, committed));
     }
 
     private byte[] release(long name, ProxyLockOwner owner, boolean isApplied) {

@@ -16,6 +16,8 @@ import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.store.Recency;
+import dev.mainstay.sql.txn.store.ReplicatedStore;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Await;
 import java.util.ArrayList;
 import java.util.List;
@@ -236,6 +238,29 @@ class LockCacheTest {
         assertThat(nodes.first.record(ROW)).isNotNull();
         assertThat(begin(leader, 2).keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.NEVER))
                 .isTrue();
+    }
+
+    @Test
+    void locksThatACommitHasReleased_areNotReclaimedFromTheirNextHolder() {
+        var committer = holder(follower, 1, ROW_EXCLUSIVE);
+        committer.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        long id = committer.locks().guardedId();
+        committer
+                .locks()
+                .lockTerm(
+                        follower.newSession(1, DatabaseKeys.FIRST).inCluster, id, new TxnId(0, id));
+        nodes.second.commitForClient(new ReplicatedStore.Effects(id, List.of(), List.of()));
+        var next = begin(leader, 2);
+        next.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        next.put(ROW, new byte[] {1});
+
+        // The committer's session has not heard of its commit yet.
+        nodes.first.setStandby(false);
+        nodes.link.followLeader();
+        Await.until("the grace period is over", leader.locks()::awaitServing);
+
+        leader.commit(next);
+        assertThat(nodes.first.record(ROW)).isNotNull();
     }
 
     @Test
