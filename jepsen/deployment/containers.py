@@ -115,7 +115,7 @@ class Host:
     def execute(self, *command):
         """Runs a command in the first container, as `kubectl exec` does."""
         process = run('pgrep', '--parent', self.containers[0].pid)
-        return run('nsenter', '--target', process, '--net', '--pid', '--root', '--wd=/', '--setuid', USER, '--setgid', USER, *command,
+        return run('nsenter', '--target', process, '--net', '--pid', '--root', '--wd', '--setuid', USER, '--setgid', USER, *command,
                    env=IMAGE_ENVIRONMENT)
 
     def await_log(self, text):
