@@ -81,10 +81,10 @@ class CtypeTest {
         run(
                 "postgres",
                 "create database i template template0 locale 'C' locale_provider icu icu_locale"
-                    + " 'de'");
+                        + " 'de'");
         var query =
                 "create extension citext; select upper('éi'), 'ä' < 'b', 'É'::citext = 'é',"
-                    + " to_tsvector('simple', 'É')";
+                        + " to_tsvector('simple', 'É')";
 
         assertThat(ask("a", query)).contains("éI|t|f|'É':1\n");
         assertThat(ask("b", query)).contains("Éİ|f|t|'é':1\n");
@@ -126,7 +126,7 @@ class CtypeTest {
         assertThat(ask("postgres", "create database c locale 'C'"))
                 .contains(
                         "22023 new LC_CTYPE (C) is incompatible with the LC_CTYPE of the template"
-                            + " database (C.UTF-8)");
+                                + " database (C.UTF-8)");
     }
 
     @Test
@@ -149,7 +149,7 @@ class CtypeTest {
                             ask(
                                     database,
                                     "set enable_seqscan = off; select k from t where k = 'é' and"
-                                        + " lower(v) = 'é'"))
+                                            + " lower(v) = 'é'"))
                     .contains("É\n");
             assertThat(ask(database, "insert into t values ('x', 'é')")).contains("23505");
         }

@@ -150,7 +150,7 @@ final class ValueChecks {
         }
         var asciiCtype =
                 "SELECT datctype IN ('C', 'POSIX') FROM pg_database WHERE datname ="
-                    + " current_database()";
+                        + " current_database()";
         if (locale.isAscii() != source.isTrue(asciiCtype)) {
             findings.warning(
                     "locale provider builtin",

@@ -154,7 +154,7 @@ public final class DatabaseOptions {
                                     .formatted(own, ofTemplate))
                     .withHint(
                             "Use the same LC_CTYPE as in the template database, or use template0 as"
-                                + " template.");
+                                    + " template.");
         }
     }
 
