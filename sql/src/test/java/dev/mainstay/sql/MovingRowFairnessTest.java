@@ -9,6 +9,7 @@ import dev.mainstay.support.Await;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -83,7 +84,7 @@ class MovingRowFairnessTest {
                                 return System.identityHashCode(self)
                                         == System.identityHashCode(arguments[0]);
                             }
-                            if (name.equals("take") || name.equals("takeFollowing")) {
+                            if (Set.of("take", "takeFollowing", "takeBatch").contains(name)) {
                                 meanwhile.run();
                             }
                             var result = method.invoke(owner, arguments);
