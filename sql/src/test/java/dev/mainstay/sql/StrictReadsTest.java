@@ -241,6 +241,81 @@ class StrictReadsTest {
     }
 
     @Test
+    void throughAFollower_anInsertThatIsCompiledAgain_skipsNoSequenceValue() {
+        here.setStandby(true);
+        there.setStandby(false);
+        var insert = "insert into plain values (nextval('s')) returning a";
+        assertThat(ask(insert)).startsWith("1\n");
+        here.lag(false);
+        changeThere("create table fresh ()");
+
+        assertThat(ask(insert)).startsWith("2\n");
+    }
+
+    @Test
+    void throughAFollower_aValueThatDoesNotFitItsColumn_isDrawnOnce() {
+        here.setStandby(true);
+        there.setStandby(false);
+        changeThere("select setval('s', 3000000000)");
+
+        assertThat(ask("insert into plain values (nextval('s'))")).startsWith("! 22003");
+        assertThat(ask("select nextval('s')")).startsWith("3000000002\n");
+    }
+
+    @Test
+    void throughAFollower_aSeedGivesTheSameRandomValues() {
+        here.setStandby(true);
+        there.setStandby(false);
+        var insert = "insert into plain values (floor(random() * 1000)) returning a";
+        var merge =
+                "merge into plain using (values (1), (2)) v on false"
+                        + " when not matched then insert values (floor(random() * 1000))";
+        ask("select setseed(0.5)");
+
+        assertThat(ask(insert)).startsWith("985\n");
+        assertThat(ask(merge)).startsWith("MERGE 2");
+        assertThat(ask("select a from plain order by a")).startsWith("7\n129\n825\n985\n");
+    }
+
+    @Test
+    void throughAFollower_aValueThatAFailedInsertHasDrawn_isNotUsedLater() {
+        here.setStandby(true);
+        there.setStandby(false);
+        changeThere("grant usage on s to app");
+        ask("begin; set local role app; savepoint a");
+        here.lag(false);
+        changeThere("revoke insert on plain from app");
+        assertThat(ask("insert into plain values (nextval('s'))")).startsWith("! 42501");
+        changeThere("select setval('s', 50)");
+
+        ask("rollback to a");
+        assertThat(ask("select nextval('s')")).startsWith("51\n");
+    }
+
+    @Test
+    void throughAFollower_aStatementThatIsNotPrepared_mayGetOtherResultColumns() {
+        here.setStandby(true);
+        there.setStandby(false);
+        here.lag(false);
+        changeThere("drop function zero; create function zero() returns text return 'none'");
+
+        assertThat(ask("update plain set m = null where a = 7 returning zero()"))
+                .startsWith("none\n");
+    }
+
+    @Test
+    void throughAFollower_aFixedSnapshotGetsTheNewestCatalogWithEachTableLock() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("set role app; select from plain");
+        ask("begin isolation level repeatable read; select 1");
+        here.lag(false);
+        changeThere("revoke select on plain from app");
+
+        assertThat(ask("select from plain")).startsWith("! 42501");
+    }
+
+    @Test
     void aPlainInsert_doesNotFail_becauseItsSnapshotWasStale() {
         ask("begin; set local role app");
         here.lag(true);

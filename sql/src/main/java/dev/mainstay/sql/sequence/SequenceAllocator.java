@@ -19,11 +19,15 @@ public final class SequenceAllocator {
         this.store = new SequenceStore(transactions);
     }
 
-    /// @param prefetch may carry the request in its own message
+    /// @param prefetch may have the value already, or carry the request in its own message
     long next(Relation relation, LockPrefetch prefetch) {
         var request = new SequenceRequest(Kind.NEXT, SequenceDefinition.of(relation), 0, false);
-        var drawn = prefetch.draw(request::encode);
-        return (drawn == null ? ask(request) : Answer.decode(drawn)).last();
+        return prefetch.nextValue(
+                request,
+                () -> {
+                    var drawn = prefetch.draw(request::encode);
+                    return (drawn == null ? ask(request) : Answer.decode(drawn)).last();
+                });
     }
 
     void set(Relation relation, long value, boolean isCalled) {

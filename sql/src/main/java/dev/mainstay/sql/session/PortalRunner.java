@@ -6,7 +6,6 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs portals and sends their results to the client, like PostgreSQL's `pquery.c`. A statement of
@@ -86,7 +85,7 @@ final class PortalRunner {
             var portal =
                     newPortal(
                             "",
-                            context.postponed.allow(() -> compiler.compile(source, List.of())),
+                            context.postponed.compileSimple(source),
                             Session.NO_ARGUMENTS,
                             RunningStatement.TEXT,
                             Portal.Options.NONE);
@@ -263,6 +262,10 @@ final class PortalRunner {
     /// @param isSimple the simple protocol has neither Describe nor Bind, so the columns are
     ///   described here and the statement chooses their formats
     private @Nullable String run(Portal portal, long max, boolean isCurrent, boolean isSimple) {
+        var transaction = context.block.begun();
+        if (transaction != null) {
+            transaction.prefetch.forgetDrawn();
+        }
         return portal.<@Nullable String>run(() -> {
             long begun = System.nanoTime();
             var running = dispatcher.startOrResume(portal, isCurrent);

@@ -3,6 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.txn.ReadProof;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ public final class PostponedProof {
     /// Whether the client's current statement has yet to prove its snapshot.
     private boolean isPending;
 
+    /// Whether the statement is part of a simple Query, whose columns the client does not know yet.
+    private boolean isSimple;
+
     PostponedProof(SessionContext context) {
         this.context = context;
     }
@@ -26,11 +30,19 @@ public final class PostponedProof {
     /// Compiles a statement that does nothing with its snapshot before it passes [#finish].
     CompiledStatement allow(Supplier<CompiledStatement> compiling) {
         isAllowed = true;
+        isSimple = false;
         try {
             return compiling.get();
         } finally {
             isAllowed = false;
         }
+    }
+
+    /// Like [#allow], for a statement of a simple Query.
+    CompiledStatement compileSimple(StatementSource source) {
+        var compiled = allow(() -> context.compiler.compile(source, List.of()));
+        isSimple = true;
+        return compiled;
     }
 
     /// Begins a statement with an unproven snapshot. Returns false if the caller must begin it.
@@ -86,8 +98,11 @@ public final class PostponedProof {
         isPending = false;
         var proven = context.engine().prove(prepared, arguments, context.work());
         context.noteProvenSnapshot();
-        return prepared.catalogEpoch() == context.view().epoch()
-                ? compiled.withPlan(proven)
+        if (prepared.catalogEpoch() == context.view().epoch()) {
+            return compiled.withPlan(proven);
+        }
+        return isSimple
+                ? context.compiler.compile(compiled.source(), List.of())
                 : context.compiler.refresh(compiled);
     }
 }

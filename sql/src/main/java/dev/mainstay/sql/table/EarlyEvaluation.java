@@ -16,8 +16,9 @@ import java.util.Set;
 /// Decides which parts of a plan may be evaluated early or twice, in order to predict locks, and
 /// may run while locks are prefetched. They must have no effects, and wait for nothing.
 public final class EarlyEvaluation {
+    /// `random` is not among them: after `setseed`, the number and order of its calls matter.
     private static final Set<String> GENERATORS =
-            Set.of("gen_random_uuid", "uuid_generate_v4", "random", "clock_timestamp");
+            Set.of("gen_random_uuid", "uuid_generate_v4", "clock_timestamp");
 
     private EarlyEvaluation() {}
 

@@ -191,7 +191,8 @@ public final class OneRowLocks {
         }
         for (int i = 0; i < drawn; i++) {
             if (EarlyEvaluation.isSequenceValue(values.get(i))) {
-                row[i] = evaluate(values, i);
+                int position = i;
+                prefetch.drawWith(null, () -> row[position] = evaluate(values, position));
             }
         }
         prediction = locks.of(row, drawn);
@@ -201,13 +202,12 @@ public final class OneRowLocks {
         }
     }
 
-    /// Evaluates a column, and makes it a constant if it would have another value the next time.
+    /// Evaluates a column, and makes it a constant if it is random or the clock's.
     private @Nullable Object evaluate(List<Expr> values, int position) {
         var expression = values.get(position);
         var value =
                 Evaluators.compile(expression, execution).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
-        if (EarlyEvaluation.isSequenceValue(expression)
-                || EarlyEvaluation.isGenerated(expression)) {
+        if (EarlyEvaluation.isGenerated(expression)) {
             values.set(position, new Expr.Const(expression.type(), expression.typmod(), value, 0));
         }
         return value;

@@ -7,7 +7,9 @@ import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,14 @@ public final class LockPrefetch {
 
     /// The reply to that request, until [#prove] has used it.
     private LockBatch.@Nullable Reply reply;
+
+    /// Whether [#drawWith] is running.
+    private boolean isDrawing;
+
+    /// The values that the statement's prediction has drawn, and the statement has yet to use.
+    private final List<Drawn> drawn = new ArrayList<>(0);
+
+    private record Drawn(Object sequence, long value) {}
 
     /// The locks that a statement on one row will take.
     ///
@@ -61,15 +71,41 @@ public final class LockPrefetch {
         return transaction.locks.prefetch(batch);
     }
 
-    /// Runs code that draws one sequence value. Its request does the work of [#prove], which the
-    /// caller must still call.
-    public void drawWith(Prediction predicted, Runnable drawing) {
+    /// Runs code that draws one sequence value. The statement gets the same value from
+    /// [#nextValue], even if it is compiled again.
+    ///
+    /// @param predicted if not null, the request for the value does the work of [#prove], which the
+    ///   caller must still call
+    public void drawWith(@Nullable Prediction predicted, Runnable drawing) {
         prediction = predicted;
+        isDrawing = true;
         try {
             drawing.run();
         } finally {
             prediction = null;
+            isDrawing = false;
         }
+    }
+
+    /// Returns the first unused value of a sequence from [#drawWith], or else a new one.
+    ///
+    /// @param sequence identifies the sequence by `equals`
+    public long nextValue(Object sequence, LongSupplier drawing) {
+        for (int i = 0; i < drawn.size() && !isDrawing; i++) {
+            if (drawn.get(i).sequence.equals(sequence)) {
+                return drawn.remove(i).value;
+            }
+        }
+        long value = drawing.getAsLong();
+        if (isDrawing) {
+            drawn.add(new Drawn(sequence, value));
+        }
+        return value;
+    }
+
+    /// Drops the unused values of [#drawWith]. A later statement must get later values.
+    public void forgetDrawn() {
+        drawn.clear();
     }
 
     /// Sends a request for a sequence value together with the locks of [#drawWith]. Returns the
@@ -101,6 +137,14 @@ public final class LockPrefetch {
             store.open(transaction.recency()).close();
         }
         transaction.tables().replaceView();
+    }
+
+    /// Brings this node up to date after a table lock, which may have come from its cache. For a
+    /// statement that keeps an earlier snapshot, and so has no proof of its own.
+    void proveCatalog() {
+        if (isUseful() && transaction.recency().isLinearizable()) {
+            store.open(transaction.recency()).close();
+        }
     }
 
     /// Under a lease the proof needs no message, and an ordinary request for a lock waits its turn
