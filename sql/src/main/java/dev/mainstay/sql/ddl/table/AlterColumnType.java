@@ -244,12 +244,16 @@ final class AlterColumnType {
                 index -> isOver(index, column) ? withNewType(index, column, relation) : index);
     }
 
+    /// Two collations may have the same order, and differ in case and character classes.
     private boolean hasOtherCollator(Column now) {
         var collations = CollationCatalog.of(ddl.view());
         var old = table.before.column(now.number());
         return !collations
-                .collator(old.type(), old.collation())
-                .equals(collations.collator(now.type(), now.collation()));
+                        .collator(old.type(), old.collation())
+                        .equals(collations.collator(now.type(), now.collation()))
+                || !collations
+                        .ctype(collations.collation(old))
+                        .equals(collations.ctype(collations.collation(now)));
     }
 
     private boolean isOver(Index index, int column) {
