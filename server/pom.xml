@@ -148,6 +148,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <test>RoutedScriptsTest</test>
+                  <excludedGroups>usual-thresholds,${long.tests}</excludedGroups>
                   <reportNameSuffix>tiny</reportNameSuffix>
                   <systemPropertyVariables><mainstay.thresholds>tiny</mainstay.thresholds></systemPropertyVariables>
                 </configuration>

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -103,7 +102,7 @@ class RoutedScriptsTest {
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-    @DisabledIfSystemProperty(named = "mainstay.thresholds", matches = "tiny")
+    @Tag("usual-thresholds")
     class RoundTrips {
         private static final String READ = "select v from account where id = ?";
         private static final String UPDATE = "update account set v = v + 1 where id = ?";
