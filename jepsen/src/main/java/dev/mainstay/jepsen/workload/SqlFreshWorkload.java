@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -105,18 +106,21 @@ final class SqlFreshWorkload implements Workload {
                         ? SqlLink.toNode(site, node, "ha.route=leader")
                         : SqlLink.toNode(site, node);
         var call = new Invocation("read", null, WorkloadScope.at(node, "auto"));
+        var hadAll = new AtomicBoolean();
         SteppingWorker.Step read =
                 () -> {
                     var _ =
                             client.read(
                                     call,
-                                    () -> link.run(c -> read(c, table(site), isRouted)),
+                                    () -> link.run(c -> read(c, table(site), isRouted, hadAll)),
                                     value -> ReplyEvents.ok(value, 0));
                 };
         return new SteppingWorker(READS_PER_SECOND, read, link::close);
     }
 
-    private static Object read(Connection connection, String table, boolean isRouted)
+    /// @param hadAll whether the reader's last statement showed `ha.read_leases = all`
+    private static Object read(
+            Connection connection, String table, boolean isRouted, AtomicBoolean hadAll)
             throws SQLException {
         // The same statement says what its session was promised, because the node's role and the
         // setting change during a run.
@@ -125,14 +129,17 @@ final class SqlFreshWorkload implements Workload {
                         + " (current_setting('ha.read_leases', true) = 'all')::int";
         var rows = SqlText.rows(connection, "%s from %s order by id".formatted(select, table));
         var numbers = rows.stream().map(row -> Objects.requireNonNull(row.getFirst())).toList();
-        return ReplyEvents.tree(isRouted ? "routed" : session(rows.getFirst()), numbers);
+        return ReplyEvents.tree(isRouted ? "routed" : session(rows.getFirst(), hadAll), numbers);
     }
 
-    private static String session(List<@Nullable Long> row) {
+    private static String session(List<@Nullable Long> row, AtomicBoolean hadAll) {
+        // The first statement that shows the setting may have begun before the setting arrived.
+        boolean hasAll = Objects.equals(row.get(2), 1L);
+        boolean beganWithAll = hadAll.getAndSet(hasAll) && hasAll;
         if (Objects.equals(row.get(1), 1L)) {
             return "leader";
         }
-        return Objects.equals(row.get(2), 1L) ? "follower" : FreshnessChecker.LOCAL;
+        return beganWithAll ? "follower" : FreshnessChecker.LOCAL;
     }
 
     @Override

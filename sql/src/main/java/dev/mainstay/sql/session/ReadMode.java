@@ -3,17 +3,16 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.setting.LsnSetting;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.store.Recency;
-import dev.mainstay.sql.txn.store.ReplicatedStore;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Derives a session's [Recency] from `ha.read_mode` and its related settings, and caches it.
 final class ReadMode {
     private final SessionSettings settings;
-    private final ReplicatedStore store;
+    private final Sessions node;
     private Recency recency = Recency.STRICT;
 
-    /// What `auto` means on a standby that is not held back, if `ha.read_leases` is `all`.
+    /// What `auto` means on a standby if [#areStandbysFresh]; null in another mode or role.
     private @Nullable Recency leased;
 
     /// The settings' change count and the standby state from which `recency` was derived.
@@ -21,8 +20,8 @@ final class ReadMode {
 
     private boolean wasLocal;
 
-    ReadMode(SessionSettings settings, ReplicatedStore store) {
-        this.store = store;
+    ReadMode(SessionSettings settings, Sessions node) {
+        this.node = node;
         this.settings = settings;
     }
 
@@ -33,14 +32,19 @@ final class ReadMode {
             wasLocal = isLocal;
             var name = settings.get("ha.read_mode");
             recency = recency(mode(name));
-            boolean isLeased =
-                    isLocal && name.equals("auto") && settings.get("ha.read_leases").equals("all");
-            leased = isLeased ? recency(Recency.Mode.LEASED) : null;
+            leased = isLocal && name.equals("auto") ? recency(Recency.Mode.LEASED) : null;
         }
-        // A standby cluster, and a node whose replay is paused or delayed, are behind on purpose.
-        return leased == null || store.isReadOnly() || store.replay().position() != null
-                ? recency
-                : leased;
+        return leased != null && areStandbysFresh() ? leased : recency;
+    }
+
+    /// Reads the setting for each statement, so that a session that was shown `all` never reads
+    /// stale data afterwards. A standby cluster, and a node whose replay is paused or delayed, are
+    /// behind on purpose.
+    private boolean areStandbysFresh() {
+        var store = node.transactions().store();
+        return "all".equalsIgnoreCase(node.systemValues().get("ha.read_leases"))
+                && !store.isReadOnly()
+                && store.replay().position() == null;
     }
 
     private Recency recency(Recency.Mode mode) {

@@ -62,7 +62,7 @@ public final class TransactionBlock {
         transactions = context.node.transactions();
         settings = context.settings;
         modes = context.modes;
-        readMode = new ReadMode(settings, transactions.store());
+        readMode = new ReadMode(settings, context.node);
     }
 
     public State state() {
