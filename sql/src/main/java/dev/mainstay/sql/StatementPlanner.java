@@ -114,6 +114,7 @@ final class StatementPlanner {
             accesses.addAll(inliner.accesses());
             accesses.addAll(policies.accesses());
             schemas.addAll(inliner.schemas());
+            var proof = StrictReadExemptions.needed(analysis.statement(), query, plan, catalog);
             boolean hasParameters = !parameterTypes.isEmpty();
             return new PlannedStatement(
                     plan,
@@ -129,7 +130,8 @@ final class StatementPlanner {
                     PartitionLocks.of(context.prunable, analysis),
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
-                    StrictReadExemptions.needed(analysis.statement(), query, plan, catalog),
+                    proof,
+                    SpeculativeStatements.includes(query, plan, proof),
                     policies.choices(),
                     System.nanoTime(),
                     System.nanoTime() - start,

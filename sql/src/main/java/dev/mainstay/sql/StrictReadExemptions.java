@@ -98,6 +98,11 @@ final class StrictReadExemptions {
     }
 
     private static boolean runsNoUserCode(Query query, Plan.Modify modify, CatalogView catalog) {
+        return expressions(query, modify).stream().allMatch(one -> runsNoUserCode(one, catalog));
+    }
+
+    /// Returns all that a statement evaluates, if each step of its plan has at most one input.
+    static List<Expr> expressions(Query query, Plan.Modify modify) {
         // The query still has the calls that the planner has folded away.
         var expressions = new ArrayList<Expr>();
         collect(query, expressions);
@@ -117,7 +122,7 @@ final class StrictReadExemptions {
                 expressions.add(index.predicate());
             }
         }
-        return expressions.stream().allMatch(one -> runsNoUserCode(one, catalog));
+        return expressions;
     }
 
     private static void collect(Query query, List<Expr> expressions) {

@@ -2,7 +2,7 @@
 /// executor and DDL. Start at [SqlEngine].
 ///
 /// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [SessionPlanContext],
-///   [CursorKeys], [PastTableLookup], [StrictReadExemptions].
+///   [CursorKeys], [PastTableLookup], [StrictReadExemptions], [SpeculativeStatements].
 /// - The locks of a statement: [StatementLocks], [PartitionLocks].
 /// - Running: [ExecutionRows], [ExplainRun], [StepMeasurements], [BulkLoad], [LoadedStorage],
 ///   [CatalogUpdateRows].

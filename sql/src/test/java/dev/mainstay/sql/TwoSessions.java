@@ -12,7 +12,7 @@ import java.util.List;
 /// A session that speaks both query protocols, and another session of the same database.
 final class TwoSessions implements AutoCloseable {
 
-    private static final BoundArguments NO_ARGUMENTS =
+    static final BoundArguments NO_ARGUMENTS =
             new BoundArguments() {
                 @Override
                 public int count() {

@@ -132,6 +132,9 @@ public enum Feature {
     /// The transaction ids that SQL shows rise across the cluster, and running ones are stored.
     TRANSACTION_SNAPSHOTS(4, "pg_current_snapshot"),
 
+    /// A commit expects a row as another commit wrote it, whose verdict it does not know yet.
+    EARLY_LOCK_RELEASE(4, "early lock release"),
+
     /// Every member refuses to read the history that an administrator has erased.
     ERASED_HISTORY(4, "ha.erase_history"),
 

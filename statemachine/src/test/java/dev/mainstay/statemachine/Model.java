@@ -102,8 +102,8 @@ final class Model {
         if (command.since() < outcomeFloor || command.since() > revision()) {
             return new CommandResult(id, new Verdict.Expired(outcomeFloor), false, List.of());
         }
-        var known = outcomes.get(id);
-        if (known != null && ages.getOrDefault(id, Long.MAX_VALUE) >= outcomeFloor) {
+        var known = remembered(id);
+        if (known != null) {
             return new CommandResult(id, known, true, List.of());
         }
         if (isEntryFull) {
@@ -114,6 +114,10 @@ final class Model {
         outcomes.put(id, verdict);
         ages.remove(id);
         return new CommandResult(id, verdict, false, answers);
+    }
+
+    private @Nullable Verdict remembered(TxnId id) {
+        return ages.getOrDefault(id, Long.MAX_VALUE) >= outcomeFloor ? outcomes.get(id) : null;
     }
 
     private Verdict carryOut(Command command, long term, List<KvAnswer> answers) {
@@ -206,6 +210,11 @@ final class Model {
                         case Expect.Present _ -> version != null;
                         case Expect.AtRevision at ->
                                 version != null && version.modRevision() == at.revision();
+                        case Expect.WrittenBy by ->
+                                version != null
+                                        && remembered(by.predecessor())
+                                                instanceof Verdict.Committed committed
+                                        && version.modRevision() == committed.revision();
                     };
             if (!holds) {
                 long changedAt = version == null ? revision() : version.modRevision();

@@ -135,11 +135,23 @@ final class RandomCommands {
     }
 
     private Expect expect() {
-        return switch (choices.upTo(3)) {
+        return switch (choices.upTo(4)) {
             case 0 -> new Expect.Absent(key());
             case 1 -> new Expect.Present(key());
+            case 2 -> writtenByRecentCommit();
             default -> new Expect.AtRevision(key(), Math.max(1, revision - choices.upTo(3)));
         };
+    }
+
+    /// Names one of the last commits, which may have failed or been overwritten.
+    private Expect writtenByRecentCommit() {
+        int skip = choices.upTo(3);
+        for (var command : sent.reversed()) {
+            if (command instanceof Commit commit && !commit.writes().isEmpty() && skip-- == 0) {
+                return new Expect.WrittenBy(commit.writes().getFirst().key(), commit.id());
+            }
+        }
+        return new Expect.WrittenBy(key(), new TxnId(0, 0));
     }
 
     private KvCompare compare() {

@@ -78,6 +78,36 @@ class TransitionTest {
     }
 
     @Test
+    void commit_followsItsPredecessor_inTheSameEntryOrALaterOne() {
+        var first = commit(1, A, new Expect.Absent(A));
+        var second = commit(1, A, new Expect.WrittenBy(A, first.id()));
+        var results = group.applyEntry(first, second);
+
+        assertThat(results.get(1).verdict()).isEqualTo(new Committed(3, true));
+        assertThat(group.verdict(commit(1, A, new Expect.WrittenBy(A, second.id()))))
+                .isEqualTo(new Committed(4, true));
+        assertThat(group.verdict(commit(1, A, new Expect.WrittenBy(A, second.id()))))
+                .as("the predecessor's version is no longer the newest")
+                .isEqualTo(new Conflict(A, 4));
+    }
+
+    @Test
+    void commit_conflicts_whenItsPredecessorWasRefusedOrComesLater() {
+        group.kv(put("a", "1"));
+        var refused = commit(2, A, new Expect.Absent(A));
+        var late = commit(2, A, new Expect.Present(A));
+        var early = commit(2, A, new Expect.WrittenBy(A, late.id()));
+        var results =
+                group.applyEntry(
+                        refused, commit(2, A, new Expect.WrittenBy(A, refused.id())), early, late);
+
+        assertThat(results.get(1).verdict()).isEqualTo(new Conflict(A, 2));
+        assertThat(results.get(2).verdict()).isEqualTo(new Conflict(A, 2));
+        assertThat(results.get(3).verdict()).isEqualTo(new Committed(3, true));
+        assertThat(group.verdict(early)).as("a retry").isEqualTo(new Conflict(A, 2));
+    }
+
+    @Test
     void commit_conflicts_whenAKeyCameIntoOrLeftARangeItRead() {
         group.kv(put("c", "1"));
         long readAt = group.revision();

@@ -23,6 +23,7 @@ class MutantsTest {
                         "ack-before-quorum",
                         "no-dedup-on-retry",
                         "validation-skipped",
+                        "commit-after-lost-predecessor",
                         "lost-position-on-crash",
                         "lease-expiry-by-local-clock",
                         "watch-gap-on-reconnect",

@@ -224,6 +224,10 @@ public interface Engine {
         /// Returns when the statement's snapshot must be proven fresh.
         ReadProof proof();
 
+        /// Whether the statement may run before the transaction's predecessors have committed: see
+        /// `Predecessors`.
+        boolean isSpeculative();
+
         /// Returns the catalog epoch of the plan. In any other epoch the statement is planned
         /// again.
         long catalogEpoch();

@@ -194,6 +194,10 @@ public final class SessionContext {
         if (block.awaitAsyncCommits(needed.readsRows(), cancellation::check)) {
             lostCommits.report();
         }
+        if (isInside || !needed.isDeferred()) {
+            // The other statements may be speculative, which is known when they start.
+            var _ = block.awaitPredecessors();
+        }
         // A function's snapshot need only be as new as that of its calling statement.
         var proof = !isInside ? needed : isProvenSince ? ReadProof.NONE : ReadProof.FIRST;
         if (proof == ReadProof.AT_COMMIT_IF_FOUND && block.isOpen()) {
@@ -381,6 +385,7 @@ public final class SessionContext {
     private void runDeferredChecks() {
         var begun = block.begun();
         if (begun != null && !begun.deferred().isEmpty()) {
+            var _ = begun.predecessors().await();
             // The last statement's catalog may be older than that of the functions it called.
             env.forgetCatalog();
             begun.beginStatement(false);

@@ -104,6 +104,13 @@ public final class TransactionBlock {
         return true;
     }
 
+    /// Waits for the commits whose rows the transaction has taken early. Returns whether the
+    /// current snapshot may lack one of them.
+    public boolean awaitPredecessors() {
+        var current = transaction;
+        return current != null && current.predecessors().await();
+    }
+
     /// Begins a statement in the transaction. A snapshot that the isolation level keeps is always
     /// proven fresh, since a later statement may read from it.
     Transaction beginStatement(ReadProof proof) {

@@ -98,7 +98,11 @@ final class RowLock implements AutoCloseable {
             if (!ChildTables.isOwn(layout.table(), key)) {
                 enter(ChildTables.holding(named.table(), key, execution.catalog()));
             }
-            found = follow(row[keyColumn + 1] instanceof Long revision ? revision : 0, strength);
+            long seen = row[keyColumn + 1] instanceof Long revision ? revision : 0;
+            if (strength == RowLockMode.REWRITE) {
+                newest = transaction.predecessors().lockEarly(key, seen);
+            }
+            found = newest != null ? LockResult.CHANGED : follow(seen, strength);
         }
         if ((found == LockResult.CHANGED || found == LockResult.DELETED) && hasFixedSnapshot()) {
             throw StatementErrors.concurrentUpdate();

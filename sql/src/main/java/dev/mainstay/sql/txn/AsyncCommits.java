@@ -83,19 +83,26 @@ final class AsyncCommits {
         return store.commitForClient(isAfterOthers ? inTerm : effects);
     }
 
-    private boolean cannotConflict(Transaction transaction, Effects effects) {
+    /// Whether the transaction holds a lock on everything that its commit expects.
+    static boolean hasLockedReadSet(Transaction transaction, Effects effects) {
         if (transaction.isolation() == Isolation.SERIALIZABLE
                 || effects.intents() != null
                 || !effects.ranges().isEmpty()) {
             return false;
         }
         for (var expect : effects.expects()) {
-            boolean isKept =
-                    isRow(expect.key())
-                            && transaction.locks.holds(new LockRequest(expect.key(), mode(expect)));
-            if (!isKept || !isMet(expect)) {
+            if (!isRow(expect.key())
+                    || !transaction.locks.holds(new LockRequest(expect.key(), mode(expect)))) {
                 return false;
             }
+        }
+        return true;
+    }
+
+    private boolean cannotConflict(Transaction transaction, Effects effects) {
+        if (!hasLockedReadSet(transaction, effects)
+                || !effects.expects().stream().allMatch(this::isMet)) {
+            return false;
         }
         long replaced = 0;
         var log = ChangeLogKeys.head(transaction.databaseOid());
@@ -118,7 +125,7 @@ final class AsyncCommits {
     }
 
     /// Only table rows are protected by locks; other keys change without them.
-    private static boolean isRow(Key key) {
+    static boolean isRow(Key key) {
         return key.length() > 0 && key.bytes()[0] == Keyspace.TABLE;
     }
 
@@ -136,6 +143,7 @@ final class AsyncCommits {
             case Expect.Present _ -> record != null;
             case Expect.AtRevision(_, long revision) ->
                     record != null && ReadSet.revision(record) == revision;
+            case Expect.WrittenBy _ -> false;
         };
     }
 

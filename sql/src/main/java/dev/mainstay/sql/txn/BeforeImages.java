@@ -64,13 +64,18 @@ public final class BeforeImages {
                 .array();
     }
 
+    /// Whether a key of a table is that of a chunk of a large value.
+    static boolean isChunk(byte[] key) {
+        return key.length > Integer.BYTES && ByteBuffer.wrap(key).getInt(1) == CHUNKS;
+    }
+
     /// Stores the image of a key that is about to be written, unless it has one.
     void save(byte[] key) {
         if (tracked.isEmpty() || key[0] != Keyspace.TABLE) {
             return;
         }
         var bytes = ByteBuffer.wrap(key);
-        boolean isChunk = bytes.getInt(1) == CHUNKS;
+        boolean isChunk = isChunk(key);
         var table = tracked.get(bytes.getInt(isChunk ? 1 + Integer.BYTES : 1));
         if (table == null || transaction.hasWritten(key(table, key))) {
             return;

@@ -145,6 +145,8 @@ public final class ReadSet {
                     case Expect.Present _ -> PRESENT;
                     case Expect.Absent _ -> ABSENT;
                     case Expect.AtRevision at -> AT_REVISION + at.revision();
+                    case Expect.WrittenBy _ ->
+                            throw new IllegalArgumentException("Predecessors keeps " + expect);
                 };
         if (!privateRanges.contains(key)
                 && keys.findOnHeap(key, earlier -> earlier != PRESENT || tag == PRESENT) == null) {

@@ -60,6 +60,10 @@ public final class Savepoints {
         return marks.size() - 1;
     }
 
+    boolean isEmpty() {
+        return marks.isEmpty();
+    }
+
     public void rollbackTo(int number) {
         restartAt(number);
         unlockSince(number);

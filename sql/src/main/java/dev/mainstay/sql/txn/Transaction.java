@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.owner.LocalLockOwners;
 import dev.mainstay.sql.txn.owner.OwnedLocks;
 import dev.mainstay.sql.txn.owner.SessionLocks;
@@ -70,6 +71,10 @@ public final class Transaction {
 
     private final ChangeLog changeLog = new ChangeLog(this);
     private final Savepoints savepoints;
+    private final Predecessors predecessors = new Predecessors(this);
+
+    /// Set by [EarlyLockRelease] once other transactions may depend on this one's commit.
+    @Nullable QueuedCommit queuedCommit;
 
     Transaction(
             ReplicatedStore store,
@@ -196,6 +201,7 @@ public final class Transaction {
         var now = snapshots.current();
         var visible = buffer.seenBy(key, now.command());
         if (visible != null) {
+            predecessors.beforeRead(key);
             reusedKeys.checkOwnWrite(key, now.view());
             return visible.value() == null ? null : new StoredValue(visible.value(), 0, 0);
         }
@@ -240,6 +246,7 @@ public final class Transaction {
         }
         var own = buffer.newest(key);
         if (own != null) {
+            predecessors.beforeRead(key);
             return own.value() == null ? null : new StoredValue(own.value(), 0, 0);
         }
         var record = rows == null ? store.record(key) : rows.record(key);
@@ -273,6 +280,7 @@ public final class Transaction {
 
     private MergedCursor merged(
             ReadView view, int command, byte[] from, byte @Nullable [] to, boolean isDescending) {
+        predecessors.beforeRead(from);
         var stored = view.records(from, to, isDescending);
         return new MergedCursor(
                 stored, buffer, command, from, to, isDescending, privateRanges.contains(from));
@@ -381,6 +389,10 @@ public final class Transaction {
 
     public Savepoints savepoints() {
         return savepoints;
+    }
+
+    public Predecessors predecessors() {
+        return predecessors;
     }
 
     public ReadSet readSet() {

@@ -49,6 +49,7 @@ final class TransactionCommit {
     void run(Function<Effects, CommitResult> log) {
         // A statement that was cancelled within a savepoint must not fail the commit.
         transaction.locks.beginStatement();
+        boolean isCommitted = false;
         try {
             var effects = transaction.effects();
             if (effects != null || attempt != null) {
@@ -62,11 +63,25 @@ final class TransactionCommit {
                 // The log does not know the transaction by this id.
                 ids.end(transaction.number.known(), TransactionStatus.COMMITTED);
             }
+            isCommitted = true;
         } catch (SqlException e) {
             throw failed(e);
         } finally {
+            end(isCommitted);
+        }
+    }
+
+    private void end(boolean isCommitted) {
+        try {
             transaction.end();
             ids.end(transaction.number.known());
+            if (isCommitted) {
+                transaction.predecessors().awaitRelease();
+            }
+        } finally {
+            if (transaction.queuedCommit != null) {
+                transaction.queuedCommit.end(isCommitted);
+            }
         }
     }
 
@@ -83,7 +98,10 @@ final class TransactionCommit {
         var snapshot = ranges.isEmpty() || snapshots.isExpired() ? null : snapshots.view();
         try (var validation = new RangeValidation(store, ranges, snapshot)) {
             for (int i = 1; !tryCommit(effects, validation, log); i++) {
-                if (i == TRIES_MAX || !validation.mayBeFalseConflict() || !takeNextId()) {
+                // The command may have overtaken a predecessor that had to be sent again.
+                boolean mayBeFalse =
+                        transaction.predecessors().await() || validation.mayBeFalseConflict();
+                if (i == TRIES_MAX || !mayBeFalse || !takeNextId()) {
                     throw conflict();
                 }
             }
@@ -132,13 +150,16 @@ final class TransactionCommit {
                 throw conflict();
             }
             var id = id();
+            var whole = transaction.predecessors().addTo(effects);
             long term =
                     transaction.locks.lockTerm(
                             transaction.session.inCluster, transaction.number.get(), id);
-            var result = log.apply(effects.validatedUpTo(validation.revision()).under(id, term));
+            var result = log.apply(whole.validatedUpTo(validation.revision()).under(id, term));
             if (result != CommitResult.WRONG_TERM) {
                 return result == CommitResult.COMMITTED;
             }
+            // The predecessors need the same rows from the next leader.
+            var _ = transaction.predecessors().await();
             if (i == TERMS_MAX || !takeNextId()) {
                 throw OwnedLocks.lost();
             }
@@ -196,6 +217,8 @@ final class TransactionCommit {
         }
         var id = id();
         var decided = transaction.session.beginCommit();
+        var queued = transaction.queuedCommit;
+        transaction.queuedCommit = null;
         Thread.ofVirtual()
                 .name("sql-undecided")
                 .start(() -> {
@@ -204,6 +227,9 @@ final class TransactionCommit {
                     } finally {
                         owner.release();
                         decided.complete(true);
+                        if (queued != null) {
+                            queued.end(store.status(id) == TransactionStatus.COMMITTED);
+                        }
                     }
                 });
     }

@@ -47,6 +47,7 @@ public final class TransactionManager {
 
     private final LocalTransactionIds ids = new LocalTransactionIds();
     private final AsyncCommits asyncCommits;
+    private final EarlyLockRelease earlyRelease;
     private final ExportedSnapshots exported = new ExportedSnapshots();
 
     /// For each counter, the unused rest of the block reserved through the log. Guarded by itself.
@@ -72,6 +73,7 @@ public final class TransactionManager {
         attempts = new IdempotentAttempts(store);
         leaderSnapshots = new LeaderSnapshots(store);
         asyncCommits = new AsyncCommits(store, ids);
+        earlyRelease = new EarlyLockRelease(store);
     }
 
     public TempDirectory tempDirectory() {
@@ -192,7 +194,7 @@ public final class TransactionManager {
             @Nullable IdempotentAttempt attempt,
             ReplicatedStore.Effects effects) {
         if (attempt == null) {
-            return store.commitForClient(effects);
+            return earlyRelease.commit(transaction, effects);
         }
         if (attempt.isCommitted()) {
             return ReplicatedStore.CommitResult.COMMITTED;

@@ -14,7 +14,7 @@
 /// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
 ///   [LoadLocks].
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],
-///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow].
+///   [IdempotentAttempt], [AsyncCommits], [AsyncCommitWindow], [EarlyLockRelease], [Predecessors].
 /// - Ids: [TransactionId], [LocalTransactionIds].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

@@ -471,8 +471,11 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
-    public CommitResult commitForClient(Effects effects) {
-        beforeNextCommit.getAndSet(() -> {}).run();
+    public CommitResult commitForClient(Effects effects, Runnable queued) {
+        // Nothing keeps the order of the commits here, so a successor may overtake this one.
+        var before = beforeNextCommit.getAndSet(() -> {});
+        queued.run();
+        before.run();
         if (losesNextAnswer.getAndSet(false)) {
             commitNow(effects);
             throw new SqlException(SqlState.TRANSACTION_RESOLUTION_UNKNOWN, "no answer");

@@ -7,6 +7,7 @@ import dev.mainstay.statemachine.command.Command.Intent;
 import dev.mainstay.statemachine.command.Command.Purge;
 import dev.mainstay.statemachine.command.Command.StageIntents;
 import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.command.Verdict.Committed;
 import dev.mainstay.statemachine.command.Verdict.Conflict;
@@ -45,10 +46,12 @@ final class Commits {
 
     private final RecentChanges recent;
     private final StagedParts staged;
+    private final Outcomes outcomes;
 
-    Commits(RecentChanges recent, StagedParts staged) {
+    Commits(RecentChanges recent, StagedParts staged, Outcomes outcomes) {
         this.recent = recent;
         this.staged = staged;
+        this.outcomes = outcomes;
     }
 
     /// Validates and applies a commit. Its staged parts are deleted unless it is postponed or a
@@ -114,7 +117,7 @@ final class Commits {
     /// Returns the verdict if the commit cannot be applied now, else null.
     private @Nullable Verdict validate(Commit commit, Draft draft) {
         for (var expect : commit.expects()) {
-            var conflict = check(expect, draft.get(expect.key()), draft.revision());
+            var conflict = check(expect, draft.get(expect.key()), draft);
             if (conflict != null) {
                 return conflict;
             }
@@ -165,16 +168,25 @@ final class Commits {
 
     /// Returns the conflict if the expectation fails, else null. `current` does not record when a
     /// key was deleted, so the conflict on an absent key names the newest revision.
-    private static @Nullable Conflict check(
-            Expect expect, @Nullable Version now, long newestRevision) {
+    private @Nullable Conflict check(Expect expect, @Nullable Version now, Draft draft) {
         boolean holds =
                 switch (expect) {
                     case Expect.Absent _ -> now == null;
                     case Expect.Present _ -> now != null;
                     case Expect.AtRevision at -> now != null && now.modRevision() == at.revision();
+                    case Expect.WrittenBy by ->
+                            now != null && now.modRevision() == revisionOf(by.predecessor(), draft);
                 };
-        long changedAt = now == null ? newestRevision : now.modRevision();
+        long changedAt = now == null ? draft.revision() : now.modRevision();
         return holds ? null : new Conflict(expect.key(), changedAt);
+    }
+
+    /// Returns the revision at which a command has committed. Returns 0 if it has failed, has not
+    /// been applied, or is older than the outcome floor.
+    private long revisionOf(TxnId id, Draft draft) {
+        return outcomes.find(id, draft.outcomeFloor()) instanceof Committed committed
+                ? committed.revision()
+                : 0;
     }
 
     private @Nullable Conflict check(List<KeyRange> ranges, long readAt, Draft draft) {
@@ -223,7 +235,7 @@ final class Commits {
     }
 
     /// Checks the expectations of one part of a large transaction, and stores its intents.
-    static Verdict stage(StageIntents part, Draft draft) {
+    Verdict stage(StageIntents part, Draft draft) {
         var intents = draft.intents();
         var earlier = intents.find(part.txn());
         if (earlier == null && part.part() == 0) {
@@ -243,7 +255,7 @@ final class Commits {
             }
             var expect = intent.expect();
             var now = expect == null ? null : draft.getOnce(intent.key());
-            var conflict = expect == null ? null : check(expect, now, draft.revision());
+            var conflict = expect == null ? null : check(expect, now, draft);
             if (conflict != null) {
                 intents.discard(part.txn());
                 return conflict;
@@ -263,7 +275,8 @@ final class Commits {
                 switch (intent.expect()) {
                     case null -> Guard.NONE;
                     case Expect.Present _ -> Guard.NOT_DELETED;
-                    case Expect.Absent _, Expect.AtRevision _ -> Guard.UNCHANGED;
+                    case Expect.Absent _, Expect.AtRevision _, Expect.WrittenBy _ ->
+                            Guard.UNCHANGED;
                 };
         return switch (intent.write()) {
             case null -> new StoredIntent(Action.NONE, guard, NOTHING);

@@ -89,7 +89,7 @@ public final class Transition {
         recent = new RecentChanges(rows, RecentChanges.BYTES_MAX);
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);
-        commits = new Commits(recent, staged);
+        commits = new Commits(recent, staged, outcomes);
         fence = new Fence(new StateReader(rows));
         jumps = ClockJumps.read(rows);
         draftedJumps = jumps;
@@ -312,7 +312,7 @@ public final class Transition {
             }
             case Ingest ingest -> RunIngestion.apply(ingest, draft);
             case Purge purge -> commits.purge(purge, draft);
-            case StageIntents part -> rows.during(() -> Commits.stage(part, draft));
+            case StageIntents part -> rows.during(() -> commits.stage(part, draft));
             case CommitIntents commit -> commits.commit(commit, term, draft);
             case FoldIntents fold ->
                     rows.during(() -> {

@@ -207,5 +207,9 @@ public sealed interface Command {
 
         /// The key's newest version is still that of `revision`.
         record AtRevision(Key key, long revision) implements Expect {}
+
+        /// The command with the id `predecessor` has committed, and the key's newest version is the
+        /// one that this command wrote. An [Intent] cannot have this expectation.
+        record WrittenBy(Key key, TxnId predecessor) implements Expect {}
     }
 }

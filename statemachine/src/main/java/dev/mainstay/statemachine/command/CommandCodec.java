@@ -71,6 +71,7 @@ public final class CommandCodec {
     private static final int EXPECT_ABSENT = 0;
     private static final int EXPECT_PRESENT = 1;
     private static final int EXPECT_REVISION = 2;
+    private static final int EXPECT_WRITTEN_BY = 3;
 
     private CommandCodec() {}
 
@@ -232,6 +233,11 @@ public final class CommandCodec {
                 case Expect.Present(var key) -> sink.int8(EXPECT_PRESENT).blob(key.bytes());
                 case Expect.AtRevision at ->
                         sink.int8(EXPECT_REVISION).blob(at.key().bytes()).varint(at.revision());
+                case Expect.WrittenBy(var key, var id) ->
+                        sink.int8(EXPECT_WRITTEN_BY)
+                                .blob(key.bytes())
+                                .int64(id.high())
+                                .int64(id.low());
             }
         }
     }
@@ -295,6 +301,10 @@ public final class CommandCodec {
                         case EXPECT_PRESENT -> new Expect.Present(KvTxnCodec.key(source));
                         case EXPECT_REVISION ->
                                 new Expect.AtRevision(KvTxnCodec.key(source), source.varint());
+                        case EXPECT_WRITTEN_BY ->
+                                new Expect.WrittenBy(
+                                        KvTxnCodec.key(source),
+                                        new TxnId(source.int64(), source.int64()));
                         default -> throw source.malformedBehind(1, "unknown expectation: " + kind);
                     });
         }

@@ -34,6 +34,8 @@ final class IntentCodec {
                         case Expect.Absent _ -> ABSENT;
                         case Expect.Present _ -> PRESENT;
                         case Expect.AtRevision _ -> AT_REVISION;
+                        case Expect.WrittenBy _ ->
+                                throw new IllegalArgumentException("an intent has no predecessor");
                     };
             sink.blob(intent.key().bytes()).int8(write | expect);
             if (intent.write() instanceof Write.Put put) {

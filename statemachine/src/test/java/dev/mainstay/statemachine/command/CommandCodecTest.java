@@ -224,31 +224,9 @@ class CommandCodecTest {
                 "0109" + CLIENT + "020162000100");
         golden.put(new VoidTxn(BY_CLIENT, 2), "010a" + CLIENT + "02");
         golden.put(new NodeStart(BY_CLIENT, 2, "n1"), "010b" + CLIENT + "02026e31");
-        golden.put(
-                new Commit(BY_NODE, 2, 300, 0, 3, List.of(), List.of(), List.of()),
-                "0101" + NODE + "0201ac0203" + "000000");
-        golden.put(
-                new Commit(BY_NODE, 2, 300, 7, 0, List.of(), List.of(), List.of()),
-                "0101" + NODE + "0202ac0207" + "000000");
-        golden.put(
-                new Stage(
-                        BY_NODE,
-                        2,
-                        300,
-                        1,
-                        List.of(new Write.Delete(B)),
-                        List.of(new Expect.Present(B))),
-                "010c" + NODE + "02ac0201" + "0100026b62" + "0101026b62");
+        putFormat2(golden);
         putFormat3(golden);
-        golden.put(new Unstage(BY_NODE, 2, 300), "010d" + NODE + "02ac02");
-        golden.put(
-                new Purge(
-                        BY_NODE,
-                        2,
-                        List.of(new Write.Delete(B)),
-                        List.of(new Expect.Present(B)),
-                        new KeyRange(A, B)),
-                "010e" + NODE + "02" + "0100026b62" + "0101026b62" + "026b6101026b62");
+        putFormat4(golden);
         return golden;
     }
 
@@ -291,6 +269,45 @@ class CommandCodecTest {
                         new KvOp.Put(A, new byte[] {1}, 77, true, false, true),
                         new KvOp.Txn(List.of(), List.of(range), List.of())),
                 List.of(new KvOp.Delete(KeyRange.only(B), true)));
+    }
+
+    private static void putFormat2(Map<Command, String> golden) {
+        golden.put(
+                new Commit(BY_NODE, 2, 300, 0, 3, List.of(), List.of(), List.of()),
+                "0101" + NODE + "0201ac0203" + "000000");
+        golden.put(
+                new Commit(BY_NODE, 2, 300, 7, 0, List.of(), List.of(), List.of()),
+                "0101" + NODE + "0202ac0207" + "000000");
+        golden.put(
+                new Stage(
+                        BY_NODE,
+                        2,
+                        300,
+                        1,
+                        List.of(new Write.Delete(B)),
+                        List.of(new Expect.Present(B))),
+                "010c" + NODE + "02ac0201" + "0100026b62" + "0101026b62");
+        golden.put(new Unstage(BY_NODE, 2, 300), "010d" + NODE + "02ac02");
+        golden.put(
+                new Purge(
+                        BY_NODE,
+                        2,
+                        List.of(new Write.Delete(B)),
+                        List.of(new Expect.Present(B)),
+                        new KeyRange(A, B)),
+                "010e" + NODE + "02" + "0100026b62" + "0101026b62" + "026b6101026b62");
+    }
+
+    private static void putFormat4(Map<Command, String> golden) {
+        golden.put(
+                new Commit(
+                        BY_NODE,
+                        2,
+                        300,
+                        List.of(),
+                        List.of(new Expect.WrittenBy(A, BY_CLIENT)),
+                        List.of()),
+                "0101" + NODE + "0200ac02" + "00" + "0103026b61" + CLIENT + "00");
     }
 
     private static void putFormat3(Map<Command, String> golden) {

@@ -70,11 +70,12 @@ final class CommitSender {
         };
     }
 
-    CommitResult commitForClient(Effects effects) {
+    CommitResult commitForClient(Effects effects, Runnable queued) {
         var last = stage(effects);
         long begin = System.nanoTime();
         var decided = new BlockingReply<Outcome>();
         gateway.write(last, deadline(effects), decided);
+        queued.run();
         var outcome = awaitOutcome(decided, effects.id());
         times.commit.add(System.nanoTime() - begin);
         return answer(effects.id(), outcome);

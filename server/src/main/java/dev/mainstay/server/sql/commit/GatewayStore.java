@@ -246,8 +246,8 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public CommitResult commitForClient(Effects effects) {
-        return commits.commitForClient(effects);
+    public CommitResult commitForClient(Effects effects, Runnable queued) {
+        return commits.commitForClient(effects, queued);
     }
 
     @Override

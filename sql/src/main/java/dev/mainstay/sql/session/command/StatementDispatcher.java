@@ -11,7 +11,6 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.session.CommandTag;
 import dev.mainstay.sql.session.CompiledStatement;
@@ -25,7 +24,6 @@ import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.TableFromQuery;
 import dev.mainstay.sql.session.TemporarySchema;
 import dev.mainstay.sql.txn.ReadProof;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -162,9 +160,9 @@ public final class StatementDispatcher implements Dispatcher {
         }
         var compiled = context.postponed.finish(bound, arguments);
         var plan = planOf(compiled);
-        var rows = OpenQuery.start(context, compiled, arguments);
-        if (plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven()) {
-            return changeOneRow(compiled, statement, arguments, rows);
+        if (!plan.isSpeculative() && context.block.awaitPredecessors()) {
+            // The statement must see all that the predecessors have committed.
+            return query(context.compiler.refresh(compiled), statement, arguments);
         }
         var tag =
                 switch (statement) {
@@ -172,29 +170,47 @@ public final class StatementDispatcher implements Dispatcher {
                     case PreparableStmt.InsertStmt _ -> "INSERT 0";
                     default -> CommandTag.of(statement);
                 };
+        boolean isUnproven = plan.proof() == ReadProof.AT_COMMIT_IF_FOUND && context.isUnproven();
+        if (isUnproven || (plan.isSpeculative() && !context.isInside())) {
+            long count = write(compiled, arguments, isUnproven);
+            return count < 0
+                    ? query(context.compiler.refresh(compiled), statement, arguments)
+                    : RunningStatement.counted(tag, count);
+        }
+        var rows = OpenQuery.start(context, compiled, arguments);
         boolean isCounted = !(statement instanceof PreparableStmt.CallStmt);
         return new RunningStatement(
                 compiled.columns(), rows, tag, isCounted, RunningStatement.TEXT);
     }
 
-    /// Runs an UPDATE or DELETE of one row with an unproven snapshot. If it finds no row, it has
-    /// done nothing, and runs again unless the snapshot proves to have been fresh.
-    private RunningStatement changeOneRow(
-            CompiledStatement compiled,
-            PreparableStmt statement,
-            @Nullable Object[] arguments,
-            Rows rows) {
-        var written = new ArrayList<@Nullable Object[]>(1);
-        try (rows) {
-            for (var row = rows.next(); row != null; row = rows.next()) {
-                written.add(row);
+    /// Runs a statement without RETURNING whose snapshot may be too old: it is unproven, or lacks
+    /// the commits of the transaction's predecessors. Returns the row count, or -1 if the statement
+    /// has found no row in such a snapshot. It has then done nothing, and must run again.
+    private long write(
+            CompiledStatement compiled, @Nullable Object[] arguments, boolean isUnproven) {
+        var transaction = context.transaction();
+        var predecessors = transaction.predecessors();
+        boolean isBehind = predecessors.arePending();
+        long count =
+                planOf(compiled).isSpeculative()
+                        ? predecessors.speculate(() -> countRows(compiled, arguments))
+                        : countRows(compiled, arguments);
+        if (count == 0 && isBehind) {
+            var _ = predecessors.await();
+            return -1;
+        }
+        var snapshots = context.node.transactions().leaderSnapshots();
+        return count == 0 && isUnproven && !snapshots.wasFresh(transaction) ? -1 : count;
+    }
+
+    private long countRows(CompiledStatement compiled, @Nullable Object[] arguments) {
+        long count = 0;
+        try (var rows = OpenQuery.start(context, compiled, arguments)) {
+            while (rows.next() != null) {
+                count++;
             }
         }
-        if (written.isEmpty()
-                && !context.node.transactions().leaderSnapshots().wasFresh(context.transaction())) {
-            return query(context.compiler.refresh(compiled), statement, arguments);
-        }
-        return RunningStatement.counted(null, written.iterator(), CommandTag.of(statement));
+        return count;
     }
 
     private static Engine.Prepared planOf(CompiledStatement compiled) {

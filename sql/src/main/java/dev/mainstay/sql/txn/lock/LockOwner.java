@@ -45,6 +45,16 @@ public interface LockOwner {
     @Nullable RowPosition takeFollowing(
             RowPosition row, int mode, boolean isWaiting, long timeoutNanos);
 
+    /// Like [#take] with a wait, but the wait may end as soon as the commit of the row's holder is
+    /// queued: see [EarlyGrants]. Returns that commit, or null if the row was free.
+    default @Nullable QueuedCommit takeEarly(LockRequest request, long timeoutNanos) {
+        var _ = take(request, true, timeoutNanos);
+        return null;
+    }
+
+    /// Lets one call of [#takeEarly] have each row of this owner's commit.
+    default void releaseEarly(QueuedCommit commit) {}
+
     /// Requests a lock without waiting for the reply. Returns false and requests nothing if that
     /// would save no round trip.
     default boolean takePipelined(LockRequest request, long timeoutNanos) {

@@ -21,6 +21,9 @@ final class LockQueue {
 
     final List<Waiter> waiters = new ArrayList<>(0);
 
+    /// Lets the next writer have the row before its holders release it.
+    EarlyGrants.@Nullable Offer offer;
+
     /// A superset of the held modes. It saves a scan of the many holders of a busy table.
     private int granted;
 

@@ -62,6 +62,11 @@ public final class LockTable {
         private boolean isReleased;
         @Nullable Long deadlockedAtNanos;
 
+        /// See [EarlyGrants#accept], which uses both fields before and after its request.
+        boolean acceptsOffer;
+
+        @Nullable QueuedCommit predecessor;
+
         /// Set without the monitor, by the thread that then requests a lock.
         public long deadlockTimeoutMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
@@ -107,7 +112,7 @@ public final class LockTable {
                     request.isRow()
                             ? starving == null
                             : !queue.isWanted(position, request.conflicts());
-            if (isNext && isFree) {
+            if ((isNext && isFree) || EarlyGrants.takeOffer(queue, owner, null)) {
                 grant(queue, owner, request);
                 return true;
             }
@@ -271,7 +276,8 @@ public final class LockTable {
                 }
             } else if ((blocked & conflicts) == 0
                     && !waiter.isYielding()
-                    && queue.isFree(waiter.owner, conflicts)) {
+                    && (queue.isFree(waiter.owner, conflicts)
+                            || EarlyGrants.takeOffer(queue, waiter.owner, waiter))) {
                 waiters.remove();
                 grant(queue, waiter.owner, waiter.request);
                 waiter.isGranted = true;

@@ -5,6 +5,7 @@
 ///   [LockStatus]. [DatabaseKeys] keeps the locks and catalog keys of different databases apart.
 /// - Waiting: [LockQueue], [DeadlockDetector], [DeadlockVictim], [StarvationGuard].
 ///   [FollowingRequests] moves the waiters for a row ([RowPosition]) to its new primary key.
+/// - [EarlyGrants] gives a row to its next writer while its holder has a [QueuedCommit].
 /// - [SpilledOwners] and [SpilledLocks] keep the row locks of large transactions in files.
 /// - [LockHistory] decides which locks a new leader gives back.
 ///

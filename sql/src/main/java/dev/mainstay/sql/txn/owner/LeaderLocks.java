@@ -1,11 +1,13 @@
 package dev.mainstay.sql.txn.owner;
 
 import dev.mainstay.sql.spill.TempDirectory;
+import dev.mainstay.sql.txn.lock.EarlyGrants;
 import dev.mainstay.sql.txn.lock.FollowingRequests;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
@@ -331,6 +333,19 @@ public final class LeaderLocks {
                 RowPosition row, int mode, boolean isWaiting, long timeoutNanos) {
             return following.acquire(
                     owner, row, mode, request -> take(request, isWaiting, timeoutNanos));
+        }
+
+        @Override
+        public @Nullable QueuedCommit takeEarly(LockRequest request, long timeoutNanos) {
+            return EarlyGrants.accept(owner, () -> take(request, true, timeoutNanos));
+        }
+
+        @Override
+        public void releaseEarly(QueuedCommit commit) {
+            // The next leader gives a row back to only one of its holders.
+            if (handOver == HandOver.NONE) {
+                EarlyGrants.offer(table, owner, commit);
+            }
         }
 
         /// Takes a lock without waiting. Returns false if it would have to wait for anything.

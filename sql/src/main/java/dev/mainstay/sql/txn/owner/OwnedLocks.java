@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.LockWait;
+import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.command.TxnId;
@@ -199,6 +200,26 @@ public final class OwnedLocks {
             }
             return Optional.ofNullable(locked);
         });
+    }
+
+    /// See [LockOwner#takeEarly].
+    public Optional<QueuedCommit> takeEarly(LockRequest request) {
+        return atLeader(present -> {
+            checkKept(true);
+            present.setDeadlockTimeout(deadlockMillis.getAsLong());
+            prefetched.release();
+            var predecessor = present.takeEarly(request, timeoutNanos);
+            record(present, List.of(request));
+            return Optional.ofNullable(predecessor);
+        });
+    }
+
+    /// See [LockOwner#releaseEarly].
+    public void releaseEarly(QueuedCommit commit) {
+        var present = owner;
+        if (present != null) {
+            present.releaseEarly(commit);
+        }
     }
 
     /// Tries to take locks without waiting. Returns false if it has taken only some.

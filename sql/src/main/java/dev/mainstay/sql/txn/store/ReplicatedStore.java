@@ -172,7 +172,13 @@ public interface ReplicatedStore {
     /// Proposes the effects and waits until they are applied on this node. A conflict is a result
     /// and not an exception, since it happens to correct programs. Error 08007 names the id of the
     /// effects, so they must belong to a client's own transaction.
-    CommitResult commitForClient(Effects effects);
+    default CommitResult commitForClient(Effects effects) {
+        return commitForClient(effects, () -> {});
+    }
+
+    /// @param queued runs on the calling thread before the wait. The leader's log takes commands
+    ///   that are proposed from then on after this one, unless it has to be sent again
+    CommitResult commitForClient(Effects effects, Runnable queued);
 
     /// Like [#commitForClient], for the engine's own writes, such as a block of a sequence or a
     /// part of a load. Never fails with 08007.
@@ -334,6 +340,20 @@ public interface ReplicatedStore {
         public Effects within(long millis) {
             return new Effects(
                     id, readAt, lockTerm, writes, expects, ranges, purged, millis, spilled,
+                    intents);
+        }
+
+        public Effects expecting(List<Expect> newExpects) {
+            return new Effects(
+                    id,
+                    readAt,
+                    lockTerm,
+                    writes,
+                    newExpects,
+                    ranges,
+                    purged,
+                    timeoutMillis,
+                    spilled,
                     intents);
         }
 

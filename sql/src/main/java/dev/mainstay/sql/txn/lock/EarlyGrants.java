@@ -1,0 +1,66 @@
+package dev.mainstay.sql.txn.lock;
+
+import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
+import dev.mainstay.sql.txn.lock.LockTable.Owner;
+import org.jspecify.annotations.Nullable;
+
+/// The lock table's part in early lock release. Thread-safe.
+///
+/// An owner with a [QueuedCommit] remains a holder of its rows, and leaves an [Offer] in each row's
+/// queue. One request that accepts offers takes the offer, and becomes a further holder. Every
+/// other request waits for all holders, as it would without offers.
+///
+/// The invariant: the owner of an offer is the last writer that was granted the row.
+public final class EarlyGrants {
+
+    /// Lets one writer have a row beside the holders whose commits are queued.
+    record Offer(Owner owner, QueuedCommit commit) {}
+
+    private EarlyGrants() {}
+
+    /// Offers the rows of an owner's commit to their next writers.
+    public static void offer(LockTable table, Owner owner, QueuedCommit commit) {
+        var offer = new Offer(owner, commit);
+        table.change(() -> {
+            for (var key : commit.keys()) {
+                var queue = table.completeQueue(key);
+                if (queue.holders.containsKey(owner)) {
+                    queue.offer = offer;
+                }
+                table.wake(queue);
+            }
+        });
+    }
+
+    /// Runs one request of an owner, which accepts an offer. Returns the commit that has made the
+    /// offer, or null if the row was free.
+    public static @Nullable QueuedCommit accept(Owner owner, Runnable request) {
+        owner.acceptsOffer = true;
+        try {
+            request.run();
+            return owner.predecessor;
+        } finally {
+            owner.acceptsOffer = false;
+            owner.predecessor = null;
+        }
+    }
+
+    /// Takes a queue's offer for a request, which the caller must then grant. Only the first
+    /// request of a queue gets an offer: a chain of early writers would starve the other requests.
+    /// Call it under the table's monitor.
+    ///
+    /// @param waiter null for a request that has not joined the queue
+    static boolean takeOffer(LockQueue queue, Owner owner, @Nullable Waiter waiter) {
+        var offer = queue.offer;
+        if (offer == null
+                || !owner.acceptsOffer
+                || !(queue.waiters.isEmpty() || queue.waiters.getFirst().equals(waiter))
+                || !queue.holders.containsKey(offer.owner)
+                || !offer.commit.isUndoubted()) {
+            return false;
+        }
+        queue.offer = null;
+        owner.predecessor = offer.commit;
+        return true;
+    }
+}
