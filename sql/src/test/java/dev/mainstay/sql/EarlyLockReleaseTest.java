@@ -451,8 +451,8 @@ class EarlyLockReleaseTest {
 
         var changes =
                 "select regexp_replace(data, '.* n.integer.:(\\d+).* n.integer.:(\\d+).*', '\\1"
-                    + " \\2') from pg_logical_slot_get_changes('s', null, null) where data like"
-                    + " 'table%'";
+                        + " \\2') from pg_logical_slot_get_changes('s', null, null) where data like"
+                        + " 'table%'";
         assertThat(next.ask(changes)).isEqualTo("0 100\n100 101\nSELECT 2\n");
     }
 

@@ -12,8 +12,8 @@
 ///   [Cycles].
 /// - One workload each: [BankChecker], [CounterChecker], [SetChecker], [RulesChecker],
 ///   [LeaseChecker], [LockChecker], [WatchChecker], [ReadModesChecker], [LargeTransactionChecker],
-///   [IndexChecker], [FreshnessChecker], and over [GroupWrites] the [LogicalStreamChecker] and the
-///   [RestoreChecker].
+///   [IndexChecker], [FreshnessChecker], [HotRowChecker], and over [GroupWrites] the
+///   [LogicalStreamChecker] and the [RestoreChecker].
 /// - All workloads: [Availability], [RecoveryChecker], [RevisionFloor].
 @NullMarked
 package dev.mainstay.jepsen.checker;

@@ -36,6 +36,7 @@ public final class Workloads {
                         SqlCounterWorkload::new,
                         SqlReadsWorkload::new,
                         SqlFreshWorkload::new,
+                        SqlHotRowWorkload::new,
                         LogicalWorkload::new,
                         ArchiveWorkload::new,
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),

@@ -52,6 +52,7 @@ class WorkloadsTest {
                         "sql-counter",
                         "sql-reads",
                         "sql-fresh",
+                        "sql-hot-row",
                         "logical",
                         "archive",
                         "sql-large",
