@@ -4,7 +4,6 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.session.Engine.StatementContext;
-import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.List;
@@ -43,15 +42,14 @@ final class PlanCache {
 
     /// Returns the cache key, or null if the plan must not be cached or is not worth it.
     static @Nullable PlanKey key(
-            StatementSource source, List<Integer> types, StatementContext work) {
-        if (source.text().length() > KEPT_LENGTH_MAX
-                || DateTimeKeywords.meansMoment(source.text())) {
+            String text, int from, List<Integer> types, StatementContext work) {
+        if (text.length() > KEPT_LENGTH_MAX || DateTimeKeywords.meansMoment(text)) {
             return null;
         }
         return new PlanKey(
                 work.env().catalog().databaseOid(),
-                source.text(),
-                source.raw().from(),
+                text,
+                from,
                 types,
                 work.env().catalog().searchPath(),
                 work.settings().limits().texts(),
@@ -69,11 +67,7 @@ final class PlanCache {
 
     private @Nullable PlannedStatement current(Record key, Env env) {
         var found = plans.get(key);
-        return found == null
-                        || found.catalogEpoch() != env.catalog().epoch()
-                        || found.isOutdated(env.engine().activity())
-                ? null
-                : found;
+        return found != null && found.isCurrent(env) ? found : null;
     }
 
     /// @param allocated the bytes allocated during planning, an upper bound of the plan's size

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///   real plan then
 /// @param query the analyzed statement, kept for custom plans if it has parameters
 /// @param isSensitive whether the parameters' values may lead to a much better plan
+/// @param constants the values of the parameters of a [SharedPlan], which are literals to the
+///   client; else null
 /// @param accesses the table accesses whose privileges are checked at each execution
 /// @param partitionLocks further locks that depend on the arguments, or null
 /// @param schemas the schemas that it names, on which the user needs USAGE
@@ -40,6 +42,7 @@ record PlannedStatement(
         @Nullable Query query,
         boolean isSensitive,
         List<Integer> parameterTypes,
+        @Nullable Object @Nullable [] constants,
         List<ResultColumn> columns,
         List<TableUse> accesses,
         StatementLocks locks,
@@ -81,6 +84,7 @@ record PlannedStatement(
                 null,
                 false,
                 parameterTypes,
+                null,
                 columns,
                 List.of(),
                 locks,
@@ -93,6 +97,11 @@ record PlannedStatement(
                 0,
                 0,
                 null);
+    }
+
+    /// Whether a cache may still hand out the plan.
+    boolean isCurrent(Env env) {
+        return catalogEpoch() == env.catalog().epoch() && !isOutdated(env.engine().activity());
     }
 
     /// A plan expires when one of its tables has tripled, and else after a minute, since other
@@ -137,12 +146,28 @@ record PlannedStatement(
 
     /// Returns this statement with the plan of one run.
     PlannedStatement with(Plan.Statement chosen) {
+        return settled(chosen, parameterTypes, constants);
+    }
+
+    /// Returns the plan of a template as that of a statement without parameters.
+    PlannedStatement withConstants(@Nullable Object[] values) {
+        return settled(plan, List.of(), values);
+    }
+
+    /// Returns the values of the plan's parameters.
+    @Nullable Object[] arguments(@Nullable Object[] ofClient) {
+        return constants == null ? ofClient : constants;
+    }
+
+    private PlannedStatement settled(
+            Plan.Statement chosen, List<Integer> types, @Nullable Object @Nullable [] values) {
         return new PlannedStatement(
                 chosen,
                 failure,
                 null,
                 false,
-                parameterTypes,
+                types,
+                values,
                 columns,
                 accesses,
                 locks,

@@ -122,6 +122,7 @@ public final class SqlEngine implements Engine {
             new BoundedCache<>(FINGERPRINT_BYTES_KEPT);
     private final StatementPlanner planner;
     private final PlanCache plans = new PlanCache();
+    private final SharedPlans sharedPlans;
     private final ParallelWorkers workers = new ParallelWorkers();
 
     public SqlEngine(TransactionManager transactions, Cluster cluster) {
@@ -139,6 +140,7 @@ public final class SqlEngine implements Engine {
         this.cluster = cluster;
         this.tables = new StoredTables(transactions);
         this.planner = new StatementPlanner(tables);
+        this.sharedPlans = new SharedPlans(planner);
         this.sequences = new SequenceAllocator(transactions);
         this.changes = new TableChanges(transactions);
     }
@@ -250,7 +252,33 @@ public final class SqlEngine implements Engine {
             List<Integer> types,
             @Nullable VariableResolver variables,
             StatementContext work) {
-        var key = variables == null ? PlanCache.key(source, types, work) : null;
+        boolean mayShare = source.use() == StatementSource.Use.UNNAMED && types.isEmpty();
+        var template = mayShare ? StatementTemplate.of(source) : null;
+        if (template != null) {
+            var shared = sharedPlans.find(template, work, () -> ownPlan(source, types, null, work));
+            var bound =
+                    shared == null
+                            ? null
+                            : shared.bind(
+                                    template.literals(),
+                                    work.env(),
+                                    values -> execution(values, work));
+            if (bound != null) {
+                return bound;
+            }
+        }
+        return ownPlan(source, types, variables, work);
+    }
+
+    private PlannedStatement ownPlan(
+            StatementSource source,
+            List<Integer> types,
+            @Nullable VariableResolver variables,
+            StatementContext work) {
+        var key =
+                variables == null
+                        ? PlanCache.key(source.text(), source.raw().from(), types, work)
+                        : null;
         var known = key == null ? null : plans.find(key, work.env());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
@@ -268,8 +296,9 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Prepared prove(Prepared prepared, @Nullable Object[] arguments, StatementContext work) {
+    public Prepared prove(Prepared prepared, @Nullable Object[] given, StatementContext work) {
         var planned = (PlannedStatement) prepared;
+        @Nullable Object[] arguments = planned.arguments(given);
         try (var execution = execution(arguments, work)) {
             var plan =
                     new OneRowLocks(tables, execution)
@@ -279,8 +308,10 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work) {
-        var plan = planner.planToRun((PlannedStatement) prepared, arguments, work);
+    public Rows run(Prepared prepared, @Nullable Object[] given, StatementContext work) {
+        var planned = (PlannedStatement) prepared;
+        @Nullable Object[] arguments = planned.arguments(given);
+        var plan = planner.planToRun(planned, arguments, work);
         var execution = execution(arguments, work);
         if (!plan.isReadOnly()
                 && work.transaction().prefetch.isUseful()

@@ -82,7 +82,7 @@ final class StatementPlanner {
             }
             throw e;
         }
-        if (source.isCursor()) {
+        if (source.use() == StatementSource.Use.CURSOR) {
             query.isCursor = true;
             query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
         }
@@ -120,9 +120,9 @@ final class StatementPlanner {
                     plan,
                     null,
                     hasParameters ? query : null,
-                    hasParameters
-                            && ParameterSensitivity.isSensitive(plan, context.hasSkewedColumn()),
+                    hasParameters && isSensitive(analysis.source(), plan, context),
                     parameterTypes,
+                    null,
                     columns,
                     List.copyOf(accesses),
                     StatementLocks.of(accesses, catalog)
@@ -151,6 +151,13 @@ final class StatementPlanner {
                     policies.choices(),
                     catalog.epoch());
         }
+    }
+
+    private static boolean isSensitive(
+            StatementSource source, Plan.Statement plan, SessionPlanContext context) {
+        return source.use() == StatementSource.Use.TEMPLATE
+                ? !ParameterSensitivity.suitsAllValues(plan, context.hasSkewedColumn())
+                : ParameterSensitivity.isSensitive(plan, context.hasSkewedColumn());
     }
 
     private static List<ResultColumn> columns(Query query, CatalogView catalog) {

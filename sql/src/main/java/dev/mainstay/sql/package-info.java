@@ -3,6 +3,8 @@
 ///
 /// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [SessionPlanContext],
 ///   [CursorKeys], [PastTableLookup], [StrictReadExemptions], [SpeculativeStatements].
+/// - One plan for statements that differ in constants: [StatementTemplate], [SharedPlan],
+///   [SharedPlans].
 /// - The locks of a statement: [StatementLocks], [PartitionLocks].
 /// - Running: [ExecutionRows], [ExplainRun], [StepMeasurements], [BulkLoad], [LoadedStorage],
 ///   [CatalogUpdateRows].

@@ -24,15 +24,8 @@ public final class ParameterSensitivity {
     public static boolean isSensitive(Plan.Statement generic, boolean hasSkewedColumn) {
         var roots = new ArrayList<>(generic.subPlans());
         roots.add(generic.root());
-        var steps = new ArrayList<>(roots);
-        for (int i = 0; i < steps.size(); i++) {
-            steps.addAll(PlanTree.inputs(steps.get(i)));
-        }
-        var scans =
-                steps.stream()
-                        .filter(step ->
-                                PlanTree.inputs(step).isEmpty() && !(step instanceof Plan.Result))
-                        .toList();
+        var steps = steps(roots);
+        var scans = scans(steps);
         if (scans.stream().allMatch(ParameterSensitivity::hasFixedSize)
                 || steps.stream().noneMatch(step -> usesParameter(step, generic))
                 || (scans.size() == 1 && isSettled(scans.getFirst(), steps))) {
@@ -45,6 +38,44 @@ public final class ParameterSensitivity {
                 || scans.stream()
                         .anyMatch(scan ->
                                 scan.cost().total() > threshold && filtersByParameter(scan));
+    }
+
+    /// Returns whether the plan is as good as any that is made for constants. That is stricter than
+    /// not being sensitive: a client that sends constants expects a plan for them.
+    public static boolean suitsAllValues(Plan.Statement generic, boolean hasSkewedColumn) {
+        var steps = steps(List.of(generic.root()));
+        var scans = scans(steps);
+        if (!generic.subPlans().isEmpty() || scans.size() > 1) {
+            return false;
+        }
+        return scans.isEmpty()
+                || hasFixedSize(scans.getFirst())
+                || (!hasSkewedColumn
+                        && scans.getFirst() instanceof Plan.IndexScan scan
+                        && findsEqualKeys(scan)
+                        && isSettled(scan, steps));
+    }
+
+    /// Returns whether a scan only looks values up, and no partial index could replace its index.
+    private static boolean findsEqualKeys(Plan.IndexScan scan) {
+        return scan.index().method().equals("btree")
+                && scan.range().isEmpty()
+                && scan.entries().bitmap() == null
+                && scan.table().indexes().stream().allMatch(index -> index.predicate() == null);
+    }
+
+    private static List<Plan> steps(List<Plan> roots) {
+        var steps = new ArrayList<>(roots);
+        for (int i = 0; i < steps.size(); i++) {
+            steps.addAll(PlanTree.inputs(steps.get(i)));
+        }
+        return steps;
+    }
+
+    private static List<Plan> scans(List<Plan> steps) {
+        return steps.stream()
+                .filter(step -> PlanTree.inputs(step).isEmpty() && !(step instanceof Plan.Result))
+                .toList();
     }
 
     /// Returns whether a scan reads no more rows for some values than the generic plan expects.

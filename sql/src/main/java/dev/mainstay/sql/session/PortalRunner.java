@@ -85,7 +85,7 @@ final class PortalRunner {
             var portal =
                     newPortal(
                             "",
-                            context.postponed.compileSimple(source),
+                            context.postponed.compileSimple(source.unnamed()),
                             Session.NO_ARGUMENTS,
                             RunningStatement.TEXT,
                             Portal.Options.NONE);

@@ -120,7 +120,7 @@ public final class Session implements AutoCloseable {
             context.statements.add(name, CompiledStatement.EMPTY, false);
             return;
         }
-        var source = sources.getFirst();
+        var source = name.isEmpty() ? sources.getFirst().unnamed() : sources.getFirst();
         context.block.checkNotFailed(source.statement());
         context.block.start(context.env.statementMicros());
         context.statements.add(name, context.compiler.compile(source, types), false);

@@ -18,6 +18,7 @@ import dev.mainstay.sql.catalog.NewestCatalog;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.session.StatementSource.Use;
 import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
 import java.util.Objects;
@@ -147,7 +148,7 @@ public final class StatementCompiler {
                         : new StatementSource(
                                 source.text(),
                                 new RawStmt(planned, source.raw().from(), source.raw().to()),
-                                isCursor(source.statement()));
+                                isCursor(source.statement()) ? Use.CURSOR : Use.OTHER);
         Prepared prepared = null;
         try {
             prepared = context.engine().prepare(inner, types, variables, context.work());

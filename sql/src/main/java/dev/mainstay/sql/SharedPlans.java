@@ -1,0 +1,67 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.statemachine.tuning.Thresholds;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Caches a [SharedPlan] for each [StatementTemplate] that clients have sent twice. Thread-safe.
+final class SharedPlans {
+    private static final long BYTES_KEPT = 16 << 20;
+
+    /// With tiny thresholds the first statement of a template already runs the shared plan.
+    private static final boolean WAITS_FOR_REPEAT = Thresholds.of(1, 0) == 1;
+
+    private final StatementPlanner planner;
+
+    /// The value is empty for a template that was seen once.
+    private final BoundedCache<PlanCache.PlanKey, Optional<SharedPlan>> plans =
+            new BoundedCache<>(BYTES_KEPT);
+
+    SharedPlans(StatementPlanner planner) {
+        this.planner = planner;
+    }
+
+    /// Returns the current plan of a template, or null if it has none yet.
+    ///
+    /// @param own plans the client's statement. That comes before the template is planned, so that
+    ///   only the client's text can cause an error or a wait
+    @Nullable SharedPlan find(
+            StatementTemplate template, StatementContext work, Supplier<PlannedStatement> own) {
+        var key = PlanCache.key(template.text(), 0, template.types(), work);
+        if (key == null) {
+            return null;
+        }
+        var known = plans.get(key);
+        if (known != null && known.isPresent() && known.get().generic().isCurrent(work.env())) {
+            return known.get();
+        }
+        if (WAITS_FOR_REPEAT && known == null) {
+            plans.offer(key, Optional.empty(), 4L * key.text().length());
+            return null;
+        }
+        var made = plan(template, work, own.get());
+        plans.put(key, Optional.of(made));
+        return made;
+    }
+
+    private SharedPlan plan(
+            StatementTemplate template, StatementContext work, PlannedStatement own) {
+        try {
+            var raw = Parser.parse(template.text()).getFirst();
+            var source = new StatementSource(template.text(), raw, StatementSource.Use.TEMPLATE);
+            var generic = planner.plan(source, template.types(), null, work);
+            return SharedPlan.of(generic, work.env().catalog());
+        } catch (SqlException e) {
+            if (e.isInterrupt()) {
+                throw e;
+            }
+            return new SharedPlan(own, null);
+        }
+    }
+}
