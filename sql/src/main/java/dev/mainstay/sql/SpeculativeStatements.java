@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -11,6 +12,7 @@ import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.type.Oids;
 import java.util.Arrays;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the few statements that may run before the predecessors of their transaction have
 /// committed: see `txn.Predecessors`. If such a statement succeeds, it shows its client only a row
@@ -26,7 +28,7 @@ final class SpeculativeStatements {
             Set.of(Oids.DATE, Oids.TIME, Oids.TIMETZ, Oids.TIMESTAMP, Oids.TIMESTAMPTZ);
 
     private static final Set<String> VOLATILE_FUNCTIONS =
-            Set.of("nextval", "clock_timestamp", "gen_random_uuid", "random");
+            Set.of("clock_timestamp", "gen_random_uuid", "random");
 
     /// Text search sends notices about its input.
     private static final Set<Integer> SEARCH_TYPES =
@@ -45,7 +47,16 @@ final class SpeculativeStatements {
                 && modify.table().indexes().stream().allMatch(SpeculativeStatements::isPlain)
                 && (isInsert(modify) || isUpdateByPrimaryKey(modify))
                 && StrictReadExemptions.expressions(query, modify).stream()
-                        .noneMatch(one -> ExprTree.contains(one, part -> !isPure(part)));
+                        .noneMatch(one ->
+                                ExprTree.contains(
+                                        one,
+                                        part -> !isPure(part) && !isHarmlessDraw(part, modify)));
+    }
+
+    /// In an UPDATE, a value of the row could decide whether the sequence advances.
+    private static boolean isHarmlessDraw(Expr node, Plan.Modify modify) {
+        return modify.command() == Query.Command.INSERT
+                && callsWithConstants(node, Set.of("nextval"));
     }
 
     private static boolean isPlain(Index index) {
@@ -100,17 +111,25 @@ final class SpeculativeStatements {
     }
 
     private static boolean isPureCall(Expr call) {
-        int oid = ExprTree.function(call);
-        var function = oid > 0 && oid < FIRST_OTHER_OID ? BuiltInProcedures.of(oid) : null;
+        var function = builtIn(call);
         return function != null
                 && switch (function.volatility()) {
                     case IMMUTABLE -> true;
                     case STABLE -> TIME_TYPES.contains(function.returnType());
-                    case VOLATILE ->
-                            VOLATILE_FUNCTIONS.contains(function.name())
-                                    && call instanceof Expr.FunctionCall written
-                                    && written.arguments().stream()
-                                            .allMatch(Expr.Const.class::isInstance);
+                    case VOLATILE -> callsWithConstants(call, VOLATILE_FUNCTIONS);
                 };
+    }
+
+    private static boolean callsWithConstants(Expr node, Set<String> names) {
+        var function = builtIn(node);
+        return function != null
+                && names.contains(function.name())
+                && node instanceof Expr.FunctionCall call
+                && call.arguments().stream().allMatch(Expr.Const.class::isInstance);
+    }
+
+    private static @Nullable Procedure builtIn(Expr call) {
+        int oid = ExprTree.function(call);
+        return oid > 0 && oid < FIRST_OTHER_OID ? BuiltInProcedures.of(oid) : null;
     }
 }

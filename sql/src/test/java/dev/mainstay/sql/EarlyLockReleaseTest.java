@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.tuning.Thresholds;
@@ -49,7 +50,8 @@ class EarlyLockReleaseTest {
             "! 40001 could not serialize access because a concurrent update was not committed\n";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final TransactionManager transactions = replica.newTransactionManager();
+    private final MemoryServer server = new MemoryServer(transactions);
     private final List<Client> clients = new ArrayList<>();
     private final Client holder = new Client();
     private final Client next = new Client();
@@ -234,21 +236,84 @@ class EarlyLockReleaseTest {
         assertThat(value()).isEqualTo("101");
     }
 
-    /// Both transactions ask the next leader for the row, and either may get it.
+    /// Makes another node the leader, and returns that node.
+    private MemoryServer changeLeader() {
+        var successor = new MemoryReplica(replica).standby();
+        var node = new MemoryServer(successor.newTransactionManager());
+        replica.setStandby(true);
+        successor.setStandby(false);
+        return node;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void chainOfWriters_keepsItsRow_whenAnotherNodeLeads(boolean isFailover) {
+        var held = queueCommit(ADD_100);
+        next.ask("begin; update hot set n = n * 2 where id = 1");
+        var secondGoesOn = new CompletableFuture<Boolean>();
+        replica.beforeNextCommit(secondGoesOn::join);
+        var second = next.askAndWait("commit");
+        assertThat(third.ask("begin; " + ADD_1)).endsWith("UPDATE 1\n");
+        if (isFailover) {
+            replica.setSilent();
+        }
+        try (var leader = changeLeader();
+                var other = leader.connect()) {
+            transactions.lockOwners().reclaimAll();
+            assertThat(other.ask("select from hot where id = 1 for update nowait"))
+                    .startsWith("! 55P03");
+            secondGoesOn.complete(true);
+            letCommit();
+
+            assertThat(List.of(held.join(), second.join(), third.ask("commit")))
+                    .containsOnly("COMMIT\n");
+            assertThat(other.ask("select n from hot where id = 1 for update nowait"))
+                    .startsWith("201\n");
+        }
+    }
+
     @Test
-    void changeOfLeader_leavesExactlyTheAcknowledgedCommits() {
+    void chainOfWriters_fails_whenTheNextLeaderHasGivenItsRowAway() {
         var held = queueCommit(ADD_100);
         next.ask("begin; " + ADD_1);
-        replica.setStandby(false);
-        var second = next.askAndWait("select n from hot where id = 1; commit");
+        replica.setSilent();
+        try (var leader = changeLeader();
+                var other = leader.connect()) {
+            assertThat(other.ask("select n from hot where id = 1 for update")).startsWith("0\n");
+            letCommit();
+
+            assertThat(List.of(held.join(), next.ask("commit")))
+                    .allMatch(answer -> answer.startsWith("! 40001"));
+            assertThat(value()).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void successorWhoseIdIsKnown_doesNotOvertakeItsPredecessor() {
+        next.ask("begin; select pg_current_xact_id()");
+        var held = queueCommit(ADD_100);
+        assertThat(next.ask(ADD_1)).isEqualTo("UPDATE 1\n");
+        var second = next.askAndWait("commit");
         letCommit();
 
-        assertThat(List.of(held.join(), second.join()))
-                .allMatch(answer -> answer.endsWith("COMMIT\n") || answer.contains("! 40001"));
-        int acknowledged =
-                (held.join().endsWith("COMMIT\n") ? 100 : 0)
-                        + (second.join().endsWith("COMMIT\n") ? 1 : 0);
-        assertThat(value()).isEqualTo(String.valueOf(acknowledged)).isNotEqualTo("1");
+        assertThat(List.of(held.join(), second.join())).containsOnly("COMMIT\n");
+        assertThat(value()).isEqualTo("101");
+    }
+
+    @Test
+    void sequence_doesNotAdvance_byAValueThatIsNotCommitted() {
+        next.ask("select nextval('history_id_seq')");
+        var held = queueCommit(ADD_100);
+        next.ask("begin; " + ADD_1);
+        var answer =
+                next.askAndWait(
+                        "update hot set n = case when n > 100 then nextval('history_id_seq') end"
+                                + " where id = 1");
+        failCommit(SqlState.DISK_FULL);
+        held.join();
+
+        assertThat(answer.join()).isEqualTo(LOST);
+        assertThat(third.ask("select nextval('history_id_seq')")).startsWith("2\n");
     }
 
     @Test

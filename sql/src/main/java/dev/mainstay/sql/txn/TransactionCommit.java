@@ -93,6 +93,10 @@ final class TransactionCommit {
         if (transaction.recency().isLocal()) {
             store.replay().checkIsNewest();
         }
+        if (transaction.number.isPublished()) {
+            // The command could overtake a predecessor, and cannot be proposed again.
+            var _ = transaction.predecessors().await();
+        }
         var ranges = transaction.readSet().ranges;
         var snapshots = transaction.snapshots();
         var snapshot = ranges.isEmpty() || snapshots.isExpired() ? null : snapshots.view();
@@ -129,6 +133,8 @@ final class TransactionCommit {
     /// leader.
     private boolean proposeWithIntents(
             Effects effects, RangeValidation validation, Function<Effects, CommitResult> log) {
+        // An intent must not get in the way of a predecessor that has yet to write its row.
+        var _ = transaction.predecessors().await();
         var staging = new IntentStaging(store);
         try {
             // A long validation comes first, because the leader discards intents that do not grow.

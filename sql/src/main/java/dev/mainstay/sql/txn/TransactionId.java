@@ -83,6 +83,10 @@ final class TransactionId {
         return number;
     }
 
+    boolean isPublished() {
+        return isPublished;
+    }
+
     /// Drops the id so that a retried commit takes a new one. Returns false if the id is published.
     boolean discard() {
         number = isPublished ? number : 0;

@@ -45,6 +45,17 @@ public final class EarlyGrants {
         }
     }
 
+    /// Whether an owner that reclaims a row has shared the row with all its conflicting holders. A
+    /// leader never takes a lock from its own sessions, so two of them have the same row only
+    /// through offers. Call it under the table's monitor.
+    static boolean wasShared(LockQueue queue, Owner owner, int conflicts) {
+        return owner.isOfFormerLeader
+                && LockRequest.isRow(queue.key)
+                && queue.holders.entrySet().stream()
+                        .filter(holder -> (holder.getValue() & conflicts) != 0)
+                        .allMatch(holder -> holder.getKey().isOfFormerLeader);
+    }
+
     /// Takes a queue's offer for a request, which the caller must then grant. Only the first
     /// request of a queue gets an offer: a chain of early writers would starve the other requests.
     /// Call it under the table's monitor.

@@ -67,6 +67,10 @@ public final class LockTable {
 
         @Nullable QueuedCommit predecessor;
 
+        /// Whether the owner reclaims locks that its own node has granted, as the previous leader.
+        /// Set without the monitor, by the thread that then reclaims them.
+        public boolean isOfFormerLeader;
+
         /// Set without the monitor, by the thread that then requests a lock.
         public long deadlockTimeoutMillis = LockOwner.DEFAULT_DEADLOCK_MILLIS;
 
@@ -409,12 +413,15 @@ public final class LockTable {
         var anyTable = LockRequest.anyTableOf(key);
         if (history.mayHaveGranted(key, conflicts)
                 || (anyTable != null
-                        && history.mayHaveGranted(anyTable, conflicts & 1 << TableLockMode.SHARE))
-                || spilled.isHeldByOthers(owner, key, conflicts)) {
+                        && history.mayHaveGranted(
+                                anyTable, conflicts & 1 << TableLockMode.SHARE))) {
             return false;
         }
         var queue = queues.computeIfAbsent(key, LockQueue::new);
-        if (!queue.isFree(owner, conflicts)) {
+        if (spilled.isHeldByOthers(owner, key, conflicts)) {
+            spilled.restore(queue);
+        }
+        if (!queue.isFree(owner, conflicts) && !EarlyGrants.wasShared(queue, owner, conflicts)) {
             return false;
         }
         owner.held.add(queue);

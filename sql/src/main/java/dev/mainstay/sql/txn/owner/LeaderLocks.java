@@ -342,7 +342,7 @@ public final class LeaderLocks {
 
         @Override
         public void releaseEarly(QueuedCommit commit) {
-            // The next leader gives a row back to only one of its holders.
+            // A switchover should find each row with one holder.
             if (handOver == HandOver.NONE) {
                 EarlyGrants.offer(table, owner, commit);
             }
@@ -412,6 +412,7 @@ public final class LeaderLocks {
                             || (store.status(lease) == null
                                     && store.remembersOutcomesSince(former.confirmed()));
             isWriting = true;
+            owner.isOfFormerLeader = lease == null;
             return former.term() == term.previous && wasKept && table.reclaim(owner, locks);
         }
 
