@@ -121,7 +121,27 @@ class RoutedScriptsTest {
                         create table serial_key (id serial primary key, v int);
                         create table identity_key (v int, id bigint generated always as identity,
                           primary key (v, id));
-                        create table random_key (id uuid primary key default gen_random_uuid(), v int)\
+                        create table random_key (id uuid primary key default gen_random_uuid(), v int);
+                        create table child (id serial primary key, account int references account);
+                        create table part (id serial, v int, primary key (id, v)) partition by list (v);
+                        create table part_1 partition of part for values in (1);
+                        create table part_2 partition of part default;
+                        insert into part values (-1, 1);
+                        create type mood as enum ('sad');
+                        create table audited (id int primary key, m mood, at timestamp);
+                        insert into audited values (1);
+                        create function stamp() returns trigger language plpgsql
+                          as 'begin new.at := now(); return new; end';
+                        create trigger s before insert or update on audited
+                          for each row execute function stamp();
+                        create function audit() returns trigger language plpgsql
+                          as 'begin insert into serial_key (v) values (new.id); return null; end';
+                        create trigger a after insert or update on audited
+                          for each row execute function audit();
+                        create function pay(a int) returns void language plpgsql
+                          as 'begin update account set v = v - 1 where id = a;
+                                    update account set v = v + 1 where id = a + 1; end';
+                        create procedure pay_first() language sql as 'select pay(1)'\
                         """);
             }
         }
@@ -181,11 +201,59 @@ class RoutedScriptsTest {
                     "insert into account values (?) on conflict (id) do update set v = 0",
                     "insert into history values (?, now())",
                     "insert into identity_key (v) values (?)",
-                    "insert into random_key (v) values (?)"
+                    "insert into random_key (v) values (?)",
+                    "insert into account values (-1 - floor(random() * 1000))",
+                    "insert into child (account) values (?)",
+                    "insert into child (account) values (1), (2), (3)",
+                    "delete from account where id = 2 * ?",
+                    "update account set name = 'new' where id = ?",
+                    "update account set id = -id where id = ?",
+                    "insert into part (v) values (?)",
+                    "update part set v = 2 where id = -1 and v = ?",
+                    "merge into account using (select ? i) s on id = i when matched then update"
+                            + " set v = 1",
+                    "merge into account using (select -? i) s on id = i when not matched then"
+                            + " insert values (i)",
+                    "insert into audited values (-?)",
+                    "update audited set m = 'sad' where id = ?",
+                    "select pay(?)",
+                    "call pay_first()",
+                    "with gone as (delete from account where id = ? returning id)"
+                            + " insert into history select id from gone"
                 })
         void throughAFollower_otherStatementsOnOneRowTakeOneToo(String statement) throws Exception {
             try (var session = connect(following(), "")) {
                 assertTakes(session, 1, BEGUN, statement);
+            }
+        }
+
+        @Test
+        void throughAFollower_executeTakesOne_withAnArgumentOfAUsersType() throws Exception {
+            try (var session = connect(following(), "&preferQueryMode=simple")) {
+                session.run("prepare q (mood, int) as update audited set m = $1 where id = $2");
+                assertTakes(session, 1, BEGUN, "execute q('sad', 2 - 1)");
+            }
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"repeatable read", "serializable"})
+        void throughAFollower_aFixedSnapshotTakesNoMore(String level) throws Exception {
+            var begin = "begin isolation level " + level;
+            try (var session = connect(following(), "")) {
+                assertTakes(session, 1, List.of(begin), UPDATE);
+                assertTakes(session, 1, List.of(begin), "insert into child values (-?, 1)");
+                assertTakes(session, 1, List.of(begin, READ), UPDATE);
+                assertTakes(
+                        session, 1, List.of(begin, READ), "insert into child values (default, 1)");
+                assertTakes(session, 2, List.of(begin, UPDATE), "commit");
+            }
+        }
+
+        @Test
+        void throughAFollower_aCommitWithAnIdempotencyKeyTakesTwo() throws Exception {
+            var key = "select set_config('ha.idempotency_key', gen_random_uuid()::text, true)";
+            try (var session = connect(following(), "")) {
+                assertTakes(session, 2, List.of("begin", key, UPDATE), "commit");
             }
         }
 
@@ -194,7 +262,7 @@ class RoutedScriptsTest {
         @ValueSource(
                 strings = {
                     "select id from account for update",
-                    "select id from account order by v limit 20 for update skip locked",
+                    "select id from account order by v limit 50 for update skip locked",
                     "insert into account select generate_series(101, 200) on conflict do nothing",
                     "insert into account select generate_series(101, 200) on conflict (id) do"
                             + " update set v = 1",
@@ -216,6 +284,7 @@ class RoutedScriptsTest {
                 assertTakes(session, 0, List.of("begin", UPDATE), READ);
                 assertTakes(session, 1, BEGUN, UPDATE);
                 assertTakes(session, 1, BEGUN, SERIAL);
+                assertTakes(session, 1, BEGUN, "insert into child (account) values (?)");
                 assertTakes(session, 2, List.of("begin", UPDATE), "commit");
             }
         }

@@ -2,11 +2,15 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.plan.tree.OpenRelations;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.policy.PolicyChoices;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.service.TableActivity;
@@ -14,11 +18,11 @@ import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.setting.SessionSettings;
-import dev.mainstay.sql.table.OneRowLocks;
 import dev.mainstay.sql.txn.ReadProof;
-import dev.mainstay.sql.type.Types;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An analyzed and planned statement, like PostgreSQL's `PlannedStmt`.
@@ -130,28 +134,28 @@ record PlannedStatement(
     }
 
     @Override
-    public boolean isPredictable() {
-        return past == null
-                && partitionLocks == null
-                && OneRowLocks.isPredictable(plan)
-                && parameterTypes.stream().noneMatch(PlannedStatement::isReadWithCatalog);
+    public boolean mayLockRows(Supplier<CatalogView> catalog) {
+        return past == null && (!isReadOnly() || callsVolatileRoutine(plan.root(), catalog.get()));
     }
 
-    /// Whether the input of a type looks up names, or checks what a user has defined.
-    private static boolean isReadWithCatalog(int oid) {
-        var type = Types.of(oid);
-        var name = type == null ? null : type.name().replace("_", "");
-        return name == null || name.startsWith("reg") || name.equals("aclitem");
-    }
-
-    /// Returns this statement with the plan of one run.
-    PlannedStatement with(Plan.Statement chosen) {
-        return settled(chosen, parameterTypes, constants);
-    }
-
-    /// Returns the plan of a template as that of a statement without parameters.
-    PlannedStatement withConstants(@Nullable Object[] values) {
-        return settled(plan, List.of(), values);
+    /// Looks only at a query that reads no table itself.
+    private static boolean callsVolatileRoutine(Plan step, CatalogView catalog) {
+        List<Expr> calls =
+                switch (step) {
+                    case Plan.Result result -> result.expressions();
+                    case Plan.FunctionScan scan -> scan.calls();
+                    case Plan.Project project when project.input() instanceof Plan.Result ->
+                            project.expressions();
+                    default -> List.of();
+                };
+        Predicate<Expr> isVolatile =
+                part -> {
+                    var routine = catalog.routine(ExprTree.function(part));
+                    return routine != null && routine.volatility() == Volatility.VOLATILE;
+                };
+        return calls.stream().anyMatch(call -> ExprTree.contains(call, isVolatile))
+                || (step instanceof Plan.Project project
+                        && callsVolatileRoutine(project.input(), catalog));
     }
 
     /// Returns the values of the plan's parameters.
@@ -159,14 +163,14 @@ record PlannedStatement(
         return constants == null ? ofClient : constants;
     }
 
-    private PlannedStatement settled(
-            Plan.Statement chosen, List<Integer> types, @Nullable Object @Nullable [] values) {
+    /// Returns the plan of a template as that of a statement without parameters.
+    PlannedStatement withConstants(@Nullable Object[] values) {
         return new PlannedStatement(
-                chosen,
+                plan,
                 failure,
                 null,
                 false,
-                types,
+                List.of(),
                 values,
                 columns,
                 accesses,

@@ -77,7 +77,6 @@ import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.system.LargeObjectRows;
 import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.EarlyEvaluation;
-import dev.mainstay.sql.table.OneRowLocks;
 import dev.mainstay.sql.table.RowChangeTexts;
 import dev.mainstay.sql.table.SortedLoad;
 import dev.mainstay.sql.table.StoredRewrite;
@@ -296,15 +295,8 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Prepared prove(Prepared prepared, @Nullable Object[] given, StatementContext work) {
-        var planned = (PlannedStatement) prepared;
-        @Nullable Object[] arguments = planned.arguments(given);
-        try (var execution = execution(arguments, work)) {
-            var plan =
-                    new OneRowLocks(tables, execution)
-                            .prove(() -> planner.planToRun(planned, arguments, work));
-            return plan == null ? planned : planned.with(plan);
-        }
+    public boolean tryLockTables(Prepared prepared, StatementContext work) {
+        return ((PlannedStatement) prepared).locks().takeIfFree(work.transaction());
     }
 
     @Override
@@ -496,6 +488,7 @@ public final class SqlEngine implements Engine {
     }
 
     private DdlContext ddl(StatementContext work) {
+        work.env().beforeEffect();
         return new DdlContext(
                 transactions,
                 work.transaction(),

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,6 +77,13 @@ record StatementLocks(List<Lock> locks) {
             case LOCK_ROWS -> TableLockMode.ROW_SHARE;
             case WRITE -> TableLockMode.ROW_EXCLUSIVE;
         };
+    }
+
+    /// Takes the locks up to the first that is not free. Returns whether it has taken all.
+    boolean takeIfFree(Transaction transaction) {
+        return locks.stream()
+                .allMatch(lock ->
+                        transaction.tables().lock(lock.relation, lock.mode, LockWait.NEVER));
     }
 
     /// Takes the locks. Returns false if DDL has changed one of the tables since the snapshot.

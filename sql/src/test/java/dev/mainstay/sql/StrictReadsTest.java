@@ -2,6 +2,7 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -71,6 +72,16 @@ class StrictReadsTest {
                         "insert into newer values (1)",
                         "INSERT 0 1"),
                 new Case(SET, "select 1::low", "1"),
+                new Case(
+                        "begin isolation level serializable",
+                        SET,
+                        "update t set v = v + 1 returning v",
+                        "2"),
+                new Case(
+                        "prepare q (mood) as update plain set m = $1 returning m",
+                        "alter type mood add value 'ok'",
+                        "execute q('ok')",
+                        "ok"),
                 new Case(SET, "call p(0)", "1"),
                 new Case(SET, "do 'begin assert value() = 1; end'", "DO"),
                 new Case(SET, "insert into filled default values returning a", "1"),
@@ -278,7 +289,7 @@ class StrictReadsTest {
     }
 
     @Test
-    void throughAFollower_aValueThatAFailedInsertHasDrawn_isNotUsedLater() {
+    void throughAFollower_anInsertThatAFreshRevokeRefuses_drawsNoValue() {
         here.setStandby(true);
         there.setStandby(false);
         changeThere("grant usage on s to app");
@@ -286,10 +297,58 @@ class StrictReadsTest {
         here.lag(false);
         changeThere("revoke insert on plain from app");
         assertThat(ask("insert into plain values (nextval('s'))")).startsWith("! 42501");
-        changeThere("select setval('s', 50)");
 
         ask("rollback to a");
+        assertThat(ask("select nextval('s')")).startsWith("1\n");
+    }
+
+    @Test
+    void throughAFollower_aValueThatOnlyTheDryRunNeeded_isNotUsedLater() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("begin");
+        here.lag(false);
+        changeThere("delete from plain");
+        assertThat(ask("update plain set a = nextval('s') where a = 7")).startsWith("UPDATE 0");
+        changeThere("select setval('s', 50)");
+
         assertThat(ask("select nextval('s')")).startsWith("51\n");
+    }
+
+    @Test
+    void throughAFollower_aParseThatCameWithItsBind_describesTheNewestObjects() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("create schema early; set search_path = early, public");
+        here.lag(false);
+        changeThere("create table early.plain (a text, b int)");
+
+        session.parseBeforeBind("", "insert into plain values ('x') returning *", List.of());
+        session.bind("", "", new RowLimitTest.NoArguments(), new short[0], true);
+        assertThat(session.describePortal("").columns()).hasSize(2);
+
+        here.lag(false);
+        changeThere("drop function zero; create function zero() returns text return 'none'");
+        session.parseBeforeBind(
+                "q", "delete from public.plain where a = 7 returning zero()", List.of());
+        session.bind("", "", new RowLimitTest.NoArguments(), new short[0], true);
+        assertThat(session.describeStatement("q").columns())
+                .singleElement()
+                .matches(column -> column.type().name().equals("text"));
+    }
+
+    @Test
+    void throughAFollower_aFixedSnapshotIsProven_althoughItsFirstStatementHasFailed() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("begin isolation level repeatable read; savepoint a");
+        here.lag(false);
+        changeThere(SET);
+        session.parseBeforeBind("", "delete from plain", List.of());
+        var _ = session.fail(SqlErrors.protocolViolation("invalid message format"));
+
+        ask("rollback to a");
+        assertThat(ask("select v from t")).startsWith("1\n");
     }
 
     @Test
@@ -313,6 +372,17 @@ class StrictReadsTest {
         changeThere("revoke select on plain from app");
 
         assertThat(ask("select from plain")).startsWith("! 42501");
+    }
+
+    @Test
+    void throughAFollower_aWriteUnderAFixedSnapshotGetsTheNewestPrivileges() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("set role app; begin isolation level repeatable read; select 1");
+        here.lag(false);
+        changeThere("revoke delete on plain from app");
+
+        assertThat(ask("delete from plain where a = 7")).startsWith("! 42501");
     }
 
     @Test

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// The parameter values of a Bind message. They are decoded only once their types are known.
 final class BindArguments implements BoundArguments {
 
+    /// The largest value whose bytes are kept after it was read.
+    private static final int KEPT_MAX = 32 << 10;
+
     private final String portal;
     private final ClientEncoding encoding;
     private final short[] formats;
@@ -60,6 +63,16 @@ final class BindArguments implements BoundArguments {
     }
 
     @Override
+    public boolean isRepeatable() {
+        for (var value : values) {
+            if (value != null && value.length > KEPT_MAX) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
     public int count() {
         return values.length;
     }
@@ -84,10 +97,10 @@ final class BindArguments implements BoundArguments {
         }
     }
 
-    /// Gives up a value's bytes, so that a large value is not held in three forms at once.
+    /// Gives up the bytes of a large value, so that it is not held in three forms at once.
     private byte[] take(int index) {
         var value = Objects.requireNonNull(values[index]);
-        values[index] = null;
+        values[index] = value.length > KEPT_MAX ? null : value;
         return value;
     }
 

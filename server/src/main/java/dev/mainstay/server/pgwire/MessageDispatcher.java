@@ -99,7 +99,7 @@ final class MessageDispatcher {
         var arguments = BindArguments.read(in, portal, client.encoding());
         var formats = BindArguments.formats(in);
         in.finish();
-        session.bind(portal, statement, arguments, formats);
+        session.bind(portal, statement, arguments, formats, in.isFollowedByExecute());
         out.writeEmpty('2');
     }
 

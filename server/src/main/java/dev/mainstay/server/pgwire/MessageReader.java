@@ -93,6 +93,15 @@ final class MessageReader {
         return hasMore() && buffer[next] == type;
     }
 
+    /// Like [#isFollowedBy] for Execute, which may also come after a Describe.
+    boolean isFollowedByExecute() {
+        if (!isFollowedBy('D') || end - next <= Integer.BYTES) {
+            return isFollowedBy('E');
+        }
+        int length = intAt(next + 1);
+        return length > 0 && length < end - next - 1 && buffer[next + 1 + length] == 'E';
+    }
+
     /// Reads a startup packet, which has no type byte. Returns its length without the length word.
     int readStartupPacket(int max) throws IOException {
         release();

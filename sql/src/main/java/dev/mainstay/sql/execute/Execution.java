@@ -246,6 +246,10 @@ public final class Execution implements AutoCloseable {
         if (++steps >= STEPS_BETWEEN_CHECKS) {
             steps = 0;
             env.checkCancelled();
+            if (transaction != null) {
+                // A statement on so many rows is not worth running twice.
+                transaction.dryRun.beforeEffect();
+            }
         }
     }
 

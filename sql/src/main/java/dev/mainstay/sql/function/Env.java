@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.type.Formats;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a function access to the session and the statement that it runs in.
@@ -51,6 +52,15 @@ public interface Env {
     double random();
 
     void seed(double value);
+
+    /// Must be called before a change that a savepoint does not restore, and before a wait; see
+    /// `DryRun`.
+    default void beforeEffect() {}
+
+    /// Returns the next value of a random generator or a clock; see `DryRun`.
+    default Object generate(String generator, boolean isClock, Supplier<Object> next) {
+        return next.get();
+    }
 
     /// Returns a setting as SHOW prints it, or null if no setting has that name.
     @Nullable String setting(String name);

@@ -36,9 +36,13 @@ public record Procedure(
         implements ProcedureBuilder.With {
 
     public @Nullable Fn implementation() {
-        return source.equals(RoutineCalls.SOURCE)
-                ? RoutineCalls.function(this)
-                : Builtins.function(source);
+        if (source.equals(RoutineCalls.SOURCE)) {
+            return RoutineCalls.function(this);
+        }
+        var function = Builtins.function(source);
+        return function != null && volatility == Volatility.VOLATILE
+                ? VolatileCalls.announced(name, function)
+                : function;
     }
 
     /// Returns the names of the parameters that a call passes; none if no parameter has a name.

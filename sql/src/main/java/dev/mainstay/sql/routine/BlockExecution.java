@@ -80,6 +80,9 @@ final class BlockExecution extends RoutineStep {
                 }
             }
             throw e;
+        } catch (RuntimeException | AssertionError e) {
+            savepoint.rollback();
+            throw e;
         }
         savepoint.release();
         return flow;

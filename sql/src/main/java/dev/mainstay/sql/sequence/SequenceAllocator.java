@@ -1,11 +1,16 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.sequence.SequenceRequest.Answer;
 import dev.mainstay.sql.sequence.SequenceRequest.Kind;
-import dev.mainstay.sql.txn.LockPrefetch;
+import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.DryRun;
+import dev.mainstay.sql.txn.ReadSet;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 
 /// Allocates sequence values for the sessions of a node. The leader does it for all nodes, so that
 /// values come in order and `setval` takes effect everywhere at once. Thread-safe.
@@ -19,15 +24,27 @@ public final class SequenceAllocator {
         this.store = new SequenceStore(transactions);
     }
 
-    /// @param prefetch may have the value already, or carry the request in its own message
-    long next(Relation relation, LockPrefetch prefetch) {
-        var request = new SequenceRequest(Kind.NEXT, SequenceDefinition.of(relation), 0, false);
-        return prefetch.nextValue(
-                request,
-                () -> {
-                    var drawn = prefetch.draw(request::encode);
-                    return (drawn == null ? ask(request) : Answer.decode(drawn)).last();
-                });
+    long next(Relation relation, DryRun dryRun) {
+        var sequence = SequenceDefinition.of(relation);
+        var drawn = dryRun.takeDrawn(sequence);
+        return drawn != null
+                ? drawn
+                : ask(new SequenceRequest(Kind.NEXT, sequence, 0, false)).last();
+    }
+
+    /// Returns a placeholder for the next value, for a dry run. It lies just beyond the reserved
+    /// block, so that no row has it and it fits the checks and partitions of the true value.
+    ///
+    /// @param epoch that of the statement's catalog
+    long assumeNext(Relation relation, Transaction transaction, long epoch) {
+        var sequence = SequenceDefinition.of(relation);
+        var request = new SequenceRequest(Kind.NEXT_AHEAD, sequence, epoch, false);
+        var stored = transaction.getNewest(TableLayout.prefix(sequence.storage()));
+        long end = SequenceStore.stored(sequence, stored).last();
+        return transaction.dryRun.assumeDraw(
+                sequence,
+                request.encode(),
+                earlier -> end + (earlier + 1) * sequence.definition().increment());
     }
 
     void set(Relation relation, long value, boolean isCalled) {
@@ -61,13 +78,30 @@ public final class SequenceAllocator {
         if (transactions.store().term() == 0) {
             throw new LockOwner.LostException();
         }
-        return execute(SequenceRequest.decode(question)).encode();
+        var request = SequenceRequest.decode(question);
+        return request.kind() == Kind.NEXT_AHEAD ? drawAhead(request) : execute(request).encode();
+    }
+
+    /// Draws for a statement that has not run yet, unless its catalog is out of date: it may have
+    /// lost a privilege. Returns no bytes if nothing was drawn.
+    private byte[] drawAhead(SequenceRequest request) {
+        var replica = transactions.store();
+        replica.catchUp();
+        if (ReadSet.revision(replica.record(Keyspace.CATALOG_EPOCH.bytes())) != request.value()) {
+            return new byte[0];
+        }
+        try {
+            return execute(request).encode();
+        } catch (SqlException _) {
+            // The statement meets the error when it draws.
+            return new byte[0];
+        }
     }
 
     private Answer execute(SequenceRequest question) {
         var target = question.counted();
         return switch (question.kind()) {
-            case NEXT -> new Answer(store.next(target), true, 0);
+            case NEXT, NEXT_AHEAD -> new Answer(store.next(target), true, 0);
             case SET -> {
                 store.set(target, question.value(), question.isCalled());
                 yield new Answer(question.value(), question.isCalled(), 0);

@@ -12,6 +12,10 @@ record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolea
 
     enum Kind {
         NEXT('n'),
+
+        /// Like NEXT, within a `LockBatch`, if the catalog still has the epoch in `value`.
+        NEXT_AHEAD('a'),
+
         SET('s'),
         LOOK('l');
 

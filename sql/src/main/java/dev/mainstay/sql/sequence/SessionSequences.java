@@ -90,7 +90,11 @@ public final class SessionSequences implements Sequences {
     private long next(Relation seen) {
         checkWritable("nextval");
         var relation = locked(seen);
-        long value = allocator.next(relation, env.session().current().transaction().prefetch);
+        var transaction = env.session().current().transaction();
+        if (transaction.dryRun.isRunning()) {
+            return allocator.assumeNext(relation, transaction, env.catalog().epoch());
+        }
+        long value = allocator.next(relation, transaction.dryRun);
         env.session().retries().save(new Saved(relation.oid()), () -> save(relation.oid()));
         given.put(relation.oid(), value);
         lastUsed = relation.oid();
@@ -148,6 +152,7 @@ public final class SessionSequences implements Sequences {
 
     @Override
     public State state(int sequence) {
+        env.beforeEffect();
         var relation = relation(sequence);
         var past = env.catalog().pastRevision() == 0 ? null : past(relation);
         if (past != null) {

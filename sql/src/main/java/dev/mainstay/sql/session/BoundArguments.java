@@ -9,7 +9,12 @@ public interface BoundArguments {
 
     int count();
 
-    /// Decodes one value, which can be done only once.
+    /// Whether [#read] may be called several times for a value.
+    default boolean isRepeatable() {
+        return true;
+    }
+
+    /// Decodes one value.
     ///
     /// @param index from 0
     @Nullable Object read(int index, PgType type, Formats formats);

@@ -43,11 +43,6 @@ public record CompiledStatement(
                 source, types, prepared, parameterTypes, columns, path, others);
     }
 
-    CompiledStatement withPlan(Prepared other) {
-        return new CompiledStatement(
-                source, types, other, parameterTypes, columns, path, variables);
-    }
-
     boolean isEmpty() {
         return source.text().isEmpty();
     }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
@@ -104,10 +105,9 @@ public interface Engine {
     /// @param mayReadOld whether to ignore such a change of a table that is only read
     boolean lockTables(Prepared prepared, boolean mayReadOld, StatementContext work);
 
-    /// Replaces a statement's unproven snapshot by a proven one, and prefetches its row locks in
-    /// the same round trip. Returns what to run with these arguments, unless the catalog has
-    /// changed.
-    Prepared prove(Prepared prepared, @Nullable Object[] arguments, StatementContext work);
+    /// Locks a statement's tables up to the first that is not free. Returns whether it has locked
+    /// all.
+    boolean tryLockTables(Prepared prepared, StatementContext work);
 
     /// Starts a planned statement. A statement without result columns returns an empty row for each
     /// row that it changed.
@@ -214,9 +214,8 @@ public interface Engine {
         /// rows are fetched.
         boolean isQueryOf(int relation);
 
-        /// Whether [Engine#prove] can predict the statement's row locks, and reading its arguments
-        /// needs no catalog.
-        boolean isPredictable();
+        /// Whether the statement writes or locks rows, or only calls a user's function that may.
+        boolean mayLockRows(Supplier<CatalogView> catalog);
 
         /// Whether the statement neither writes nor locks rows, except in temporary tables.
         boolean isReadOnly();

@@ -34,7 +34,7 @@ final class PortalRunner {
     private int executions;
 
     /// The statement of [#shareSnapshot], and the number of the statement that its Parse has begun.
-    private @Nullable CompiledStatement justParsed;
+    private NamedStatements.@Nullable Named justParsed;
 
     private long parsedAt;
 
@@ -85,7 +85,7 @@ final class PortalRunner {
             var portal =
                     newPortal(
                             "",
-                            context.postponed.compileSimple(source.unnamed()),
+                            context.postponed.compile(source.unnamed()),
                             Session.NO_ARGUMENTS,
                             RunningStatement.TEXT,
                             Portal.Options.NONE);
@@ -102,22 +102,25 @@ final class PortalRunner {
 
     /// Lets the next Bind go on with the snapshot and the locks of a statement's Parse, as a simple
     /// Query does. That saves a strict read.
-    void shareSnapshot(CompiledStatement parsed) {
-        justParsed = parsed.isPlanned() ? parsed : null;
+    void shareSnapshot(NamedStatements.Named parsed) {
+        justParsed = parsed.compiled.isPlanned() ? parsed : null;
         parsedAt = context.statement();
     }
 
     /// Handles Bind: creates a portal from a prepared statement.
-    @SuppressWarnings("ReferenceEquality") // an equal statement may be from an earlier Parse
+    ///
+    /// @param runsNext whether an Execute has arrived behind the Bind
     void bind(
             String name,
             NamedStatements.Named named,
             String statement,
             BoundArguments arguments,
-            short[] formats) {
+            short[] formats,
+            boolean runsNext) {
+        PostponedProof.Arguments forDryRun =
+                runsNext && arguments.isRepeatable() ? one -> read(context, one, arguments) : null;
+        boolean isCurrent = finishParse(named, forDryRun);
         var compiled = named.compiled;
-        boolean isCurrent = compiled == justParsed && parsedAt == context.statement();
-        justParsed = null;
         if (!compiled.isEmpty()) {
             context.block.checkNotFailed(compiled.source().statement());
             context.block.start(context.env.statementMicros());
@@ -133,10 +136,12 @@ final class PortalRunner {
                             + expected);
         }
         if (!compiled.isEmpty()) {
-            compiled =
-                    isCurrent
-                            ? compiled
-                            : context.postponed.allow(() -> compiler.refresh(named.compiled));
+            if (!isCurrent) {
+                compiled =
+                        forDryRun == null
+                                ? compiler.refresh(compiled)
+                                : context.postponed.refresh(compiled, forDryRun);
+            }
             named.compiled = compiled;
             named.countRun(context.settings);
         }
@@ -153,6 +158,24 @@ final class PortalRunner {
         }
         justBound = portal;
         boundAt = context.statement();
+    }
+
+    /// Proves the snapshot of the Parse before a Bind. Returns whether the Bind may go on with it.
+    private boolean finishParse(
+            NamedStatements.Named bound, PostponedProof.@Nullable Arguments arguments) {
+        var parsed = parsedAt == context.statement() ? justParsed : null;
+        justParsed = null;
+        if (parsed == null) {
+            return false;
+        }
+        boolean isBound = parsed.equals(bound);
+        try {
+            parsed.compiled =
+                    context.postponed.finish(parsed.compiled, true, isBound ? arguments : null);
+        } catch (SqlException e) {
+            throw e.placedIn(parsed.compiled.source().text());
+        }
+        return isBound;
     }
 
     private static void checkFormats(CompiledStatement compiled, short[] formats) {
@@ -232,6 +255,7 @@ final class PortalRunner {
         runWithRetry(isLast ? retryAtSync : null, this::commitImplicit);
         var transaction = context.block.begun();
         if (transaction != null) {
+            transaction.dryRun.end();
             transaction.locks().releasePrefetched();
         }
         forgetAttempt();
@@ -239,6 +263,7 @@ final class PortalRunner {
 
     /// Forgets the Execute messages since the last Sync.
     void forgetAttempt() {
+        var _ = context.postponed.abandon();
         context.attempt.forbid();
         retryAtSync = null;
         executions = 0;
@@ -262,10 +287,7 @@ final class PortalRunner {
     /// @param isSimple the simple protocol has neither Describe nor Bind, so the columns are
     ///   described here and the statement chooses their formats
     private @Nullable String run(Portal portal, long max, boolean isCurrent, boolean isSimple) {
-        var transaction = context.block.begun();
-        if (transaction != null) {
-            transaction.prefetch.forgetDrawn();
-        }
+
         return portal.<@Nullable String>run(() -> {
             long begun = System.nanoTime();
             var running = dispatcher.startOrResume(portal, isCurrent);

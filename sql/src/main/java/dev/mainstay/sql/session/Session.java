@@ -128,24 +128,34 @@ public final class Session implements AutoCloseable {
 
     /// Handles a Parse that has arrived together with the Bind that follows it.
     public void parseBeforeBind(String name, String text, List<Integer> types) {
-        var parsed =
+        var _ =
                 context.postponed.allow(() -> {
                     parse(name, text, types);
                     return context.statements.get(name).compiled;
                 });
-        portals.shareSnapshot(parsed);
+        portals.shareSnapshot(context.statements.get(name));
     }
 
     /// Handles Bind.
     ///
     /// @param formats the formats of the result columns; see [SessionClient#columns]
     public void bind(String portal, String statement, BoundArguments arguments, short[] formats) {
+        bind(portal, statement, arguments, formats, false);
+    }
+
+    /// @param runsNext whether an Execute has arrived behind the Bind
+    public void bind(
+            String portal,
+            String statement,
+            BoundArguments arguments,
+            short[] formats,
+            boolean runsNext) {
         activity.run(null);
         var named = context.statements.get(statement);
         // The check of an argument's domain may call current_query().
         context.queryText = named.compiled.isEmpty() ? null : named.compiled.source().text();
         context.interrupts.runTimed(
-                () -> portals.bind(portal, named, statement, arguments, formats));
+                () -> portals.bind(portal, named, statement, arguments, formats, runsNext));
         activity.logIfSlow("bind");
     }
 

@@ -210,7 +210,7 @@ public final class SessionContext {
         unproven = proof.isDeferred() ? statement : -1;
     }
 
-    /// Notes that a proven snapshot has replaced that of the current statement.
+    /// Notes that the current statement has a proven snapshot now, or makes a dry run.
     void noteProvenSnapshot() {
         env.forgetCatalog();
         isProvenSince = true;
@@ -450,7 +450,15 @@ public final class SessionContext {
     }
 
     public void warn(SqlState state, String message) {
-        client.sendNotice(Notice.warning(state, message));
+        sendNotice(Notice.warning(state, message));
+    }
+
+    /// Sends the client a notice, unless a dry run has raised it.
+    public void sendNotice(Notice notice) {
+        var begun = block.begun();
+        if (begun == null || !begun.dryRun.isRunning()) {
+            client.sendNotice(notice);
+        }
     }
 
     /// Throws 25001 unless the statement is a transaction of its own.

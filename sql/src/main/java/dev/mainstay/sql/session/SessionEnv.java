@@ -263,9 +263,25 @@ public final class SessionEnv implements Env {
     @Override
     public double random() {
         if (random instanceof SeededRandom) {
+            beforeEffect();
             context.attempt.save(this, this::saveRandom);
+            return random.nextDouble();
         }
-        return random.nextDouble();
+        return (double) generate("random", false, random::nextDouble);
+    }
+
+    @Override
+    public void beforeEffect() {
+        var begun = context.block.begun();
+        if (begun != null) {
+            begun.dryRun.beforeEffect();
+        }
+    }
+
+    @Override
+    public Object generate(String generator, boolean isClock, Supplier<Object> next) {
+        var begun = context.block.begun();
+        return begun == null ? next.get() : begun.dryRun.generate(generator, isClock, next);
     }
 
     @Override
@@ -320,7 +336,7 @@ public final class SessionEnv implements Env {
     public void sendNotice(Notice notice) {
         if (!isQuiet) {
             var where = notice.body().fields().where() == null ? context.calls.ofStatement() : null;
-            context.client.sendNotice(
+            context.sendNotice(
                     where == null
                             ? notice
                             : new Notice(notice.severity(), notice.body().withWhere(where)));
@@ -335,5 +351,9 @@ public final class SessionEnv implements Env {
     @Override
     public void checkCancelled() {
         context.cancellation.check();
+        var begun = context.block.begun();
+        if (begun != null) {
+            begun.dryRun.step();
+        }
     }
 }

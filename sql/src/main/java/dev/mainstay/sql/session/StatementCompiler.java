@@ -159,10 +159,11 @@ public final class StatementCompiler {
                 throw e;
             }
         }
-        if (prepared == null
-                || (isPostponed
-                        ? !prepared.isPredictable()
-                        : prepared.proof().compareTo(guess) > 0)) {
+        if (isPostponed && (prepared == null || !prepared.mayLockRows(context::view))) {
+            context.postponed.refuse();
+            return plan(source, planned, types, variables);
+        }
+        if (prepared == null || (!isPostponed && prepared.proof().compareTo(guess) > 0)) {
             context.beginStatement(true);
             if (prepared == null || prepared.catalogEpoch() != context.view().epoch()) {
                 prepared = context.engine().prepare(inner, types, variables, context.work());
@@ -248,12 +249,21 @@ public final class StatementCompiler {
             modes.keepSnapshot();
             return true;
         }
+        if (context.postponed.willFixSnapshot()
+                && !context.engine().tryLockTables(prepared, context.work())) {
+            context.postponed.refuse();
+            return false;
+        }
         boolean isFixed = modes.isSnapshotFixed() || context.isViewFixed();
         if (!context.engine().lockTables(prepared, isFixed, context.work())) {
             keepSnapshotAfterWait();
             return false;
         }
         modes.keepSnapshot();
+        var attempt = context.commits.attempt();
+        if (attempt != null) {
+            context.transaction().locks().expectCommitUnder(attempt.id());
+        }
         return !context.renewView() || prepared.catalogEpoch() == context.view().epoch();
     }
 

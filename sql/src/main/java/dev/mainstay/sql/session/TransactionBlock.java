@@ -8,6 +8,7 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.SessionAsyncCommits;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,7 @@ public final class TransactionBlock {
             lockTimeoutMillis = timeout;
             current.locks().setTimeoutMillis(timeout);
         }
-        var recency = readMode.recency(modes.isLocal());
+        var recency = recency();
         current.setRecency(recency);
         // A session that chose to read without the leader does not ask it for locks either.
         boolean hasLeader = recency.isLinearizable() || !transactions.store().isStandby();
@@ -132,10 +133,15 @@ public final class TransactionBlock {
         boolean isKept = modes.isSnapshotKept();
         boolean mayAssume = proof.isDeferred() && !isKept && recency.isLinearizable();
         if (!mayAssume || !transactions.leaderSnapshots().beginStatement(current)) {
-            current.beginStatement(isKept || proof != ReadProof.NONE);
+            boolean isProven = isKept || proof != ReadProof.NONE;
+            current.beginStatement(isProven && !context.postponed.isBeginning());
         }
-
         return current;
+    }
+
+    /// Returns how fresh the snapshot of a statement that begins now must be.
+    Recency recency() {
+        return readMode.recency(modes.isLocal());
     }
 
     Transaction transaction() {

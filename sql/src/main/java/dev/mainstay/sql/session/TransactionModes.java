@@ -74,6 +74,11 @@ public final class TransactionModes {
         hasSnapshot = true;
     }
 
+    /// Undoes [#keepSnapshot], because the snapshot was never proven.
+    void forgetSnapshot() {
+        hasSnapshot = false;
+    }
+
     public boolean isSnapshotKept() {
         return level() != Isolation.READ_COMMITTED;
     }

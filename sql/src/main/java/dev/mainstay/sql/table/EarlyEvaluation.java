@@ -29,7 +29,7 @@ public final class EarlyEvaluation {
     }
 
     /// Tests a step and its inputs.
-    static boolean isHarmless(Plan plan) {
+    private static boolean isHarmless(Plan plan) {
         var expressions = new ArrayList<Expr>();
         PlanTree.expressions(plan, expressions::add);
         return expressions.stream().allMatch(EarlyEvaluation::isHarmless)
@@ -38,7 +38,7 @@ public final class EarlyEvaluation {
     }
 
     /// Tests what a step does with a new row before it locks the row's keys.
-    static boolean hasHarmlessChecks(Plan.Modify modify) {
+    private static boolean hasHarmlessChecks(Plan.Modify modify) {
         var rules = modify.rules();
         var expressions = new ArrayList<>(rules.generated().values());
         expressions.addAll(rules.checks().values());
@@ -56,7 +56,7 @@ public final class EarlyEvaluation {
 
     /// The check of a domain may call a user's function, and the input of a user's type may check a
     /// domain.
-    static boolean isHarmless(Expr expression) {
+    private static boolean isHarmless(Expr expression) {
         return !ExprTree.contains(
                 expression,
                 part ->
@@ -75,45 +75,5 @@ public final class EarlyEvaluation {
         return function == null
                 || (function.volatility() == Volatility.VOLATILE
                         && !GENERATORS.contains(function.name()));
-    }
-
-    /// Returns whether an expression is the next value of a sequence, perhaps with casts.
-    static boolean isSequenceValue(Expr expression) {
-        var source = withoutCasts(expression);
-        return source instanceof Expr.NextValue
-                || (source instanceof Expr.FunctionCall call
-                        && nameOf(call).equals("nextval")
-                        && call.arguments().getFirst() instanceof Expr.Const);
-    }
-
-    /// Returns whether an expression is a random value or the clock's, perhaps with casts.
-    static boolean isGenerated(Expr expression) {
-        return withoutCasts(expression) instanceof Expr.FunctionCall call
-                && GENERATORS.contains(nameOf(call));
-    }
-
-    private static String nameOf(Expr.FunctionCall call) {
-        var function = BuiltInProcedures.of(call.function());
-        return function == null ? "" : function.name();
-    }
-
-    private static Expr withoutCasts(Expr expression) {
-        return switch (expression) {
-            case Expr.Relabel label -> withoutCasts(label.argument());
-            case Expr.CoerceViaText cast when !CatalogKeys.isUserDefined(cast.type()) ->
-                    withoutCasts(cast.argument());
-            case Expr.FunctionCall call when isCast(call) ->
-                    withoutCasts(call.arguments().getFirst());
-            default -> expression;
-        };
-    }
-
-    /// A plan does not tell casts from other calls, so any call counts that converts one value.
-    private static boolean isCast(Expr.FunctionCall call) {
-        var function = BuiltInProcedures.of(call.function());
-        return function != null
-                && function.volatility() == Volatility.IMMUTABLE
-                && !call.arguments().isEmpty()
-                && call.arguments().stream().skip(1).allMatch(Expr.Const.class::isInstance);
     }
 }

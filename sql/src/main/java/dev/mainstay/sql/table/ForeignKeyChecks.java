@@ -373,6 +373,10 @@ final class ForeignKeyChecks {
             Consumer<@Nullable Object[]> body,
             @Nullable Object[] arguments) {
         var transaction = execution.transaction();
+        if (transaction.dryRun.isRunning()) {
+            // The transaction would keep this statement's check for all later events.
+            return;
+        }
         var check = new DeferredChecks.Check(identity.oid(), table, body);
         transaction
                 .deferred()

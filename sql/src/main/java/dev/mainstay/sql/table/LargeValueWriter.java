@@ -105,7 +105,7 @@ final class LargeValueWriter implements LargeValueSink {
         var reference =
                 new LargeValue.Reference(
                         layout.table().storage(),
-                        numbers.nextLargeValue(),
+                        numbers.nextLargeValue(transaction),
                         value.length,
                         Math.ceilDiv(value.length, size));
         for (int chunk = 0; chunk < reference.count(); chunk++) {

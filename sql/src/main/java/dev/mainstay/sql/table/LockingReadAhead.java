@@ -68,7 +68,7 @@ final class LockingReadAhead implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        if (covered == 0 && expected > 0) {
+        if (covered == 0 && expected > 0 && prefetch.wantsReadAhead()) {
             int wanted = (int) Math.min(expected, ROWS_MAX);
             int count = skipsBusy ? wanted + SPARE_ROWS : wanted;
             read(count);

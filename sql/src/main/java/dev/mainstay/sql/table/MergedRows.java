@@ -119,7 +119,7 @@ final class MergedRows implements Rows {
         }
         @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
         fill(step, read, root, added);
-        return ofInsert.of(added, -1).requests();
+        return ofInsert.of(added);
     }
 
     /// Merges one source row and returns whether it wrote a row. As in PostgreSQL, the version that

@@ -79,7 +79,7 @@ final class ModifiedRows implements Rows {
             return rows;
         }
         var locks = new NewRowLocks(plan, root.writer.layout(), execution);
-        return LockingReadAhead.ofAll(rows, transaction, row -> locks.of(row, -1).requests());
+        return LockingReadAhead.ofAll(rows, transaction, locks::of);
     }
 
     /// For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.

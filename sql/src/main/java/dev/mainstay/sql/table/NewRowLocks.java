@@ -3,15 +3,10 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.LockPrefetch;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.RowLockMode;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,36 +51,24 @@ final class NewRowLocks {
                                 : RowLockMode.REWRITE;
     }
 
-    /// Returns whether the locks depend on the column at a position of the row.
-    boolean reads(int position) {
-        return indexes.stream().anyMatch(index -> index.reads(position));
-    }
-
     /// Returns the locks for a row.
-    ///
-    /// @param drawn the position of a column whose value a sequence has yet to give, or -1
-    LockPrefetch.Prediction of(@Nullable Object[] row, int drawn) {
+    List<LockRequest> of(@Nullable Object[] row) {
         var requests = new ArrayList<LockRequest>();
-        LockBatch.DrawnKey drawnKey = null;
         for (int i = 0; i < indexes.size(); i++) {
             var index = indexes.get(i);
-            if (drawn >= 0 && index.reads(drawn)) {
-                drawnKey = drawnKey == null ? drawnKey(index, row, drawn) : drawnKey;
-                continue;
-            }
             var key = keyOf(index, row);
             var owner = key == null ? null : rowWithKey(index, key);
             if (owner != null) {
                 transaction.prefetch.add(
                         owner, i < arbiters ? ofConflict : RowLockMode.EXISTENCE, requests);
                 // The row is not inserted, so only the arbiters before this one are locked.
-                return new LockPrefetch.Prediction(requests, null);
+                return requests;
             }
             if (key != null) {
                 transaction.prefetch.add(key, RowLockMode.UPDATE, requests);
             }
         }
-        return new LockPrefetch.Prediction(requests, drawnKey);
+        return requests;
     }
 
     private static byte @Nullable [] keyOf(IndexEntryBuilder index, @Nullable Object[] row) {
@@ -102,24 +85,5 @@ final class NewRowLocks {
             return entry == null ? null : key;
         }
         return IndexKeys.rowKey(layout.table().storage(), key, entry.value(), entry.offset());
-    }
-
-    /// Returns null unless the drawn column is an integer that ends the key.
-    private LockBatch.@Nullable DrawnKey drawnKey(
-            IndexEntryBuilder index, @Nullable Object[] row, int drawn) {
-        var last = index.keys().index().parts().getLast();
-        int type = layout.table().columns().get(drawn).type();
-        if (last.column() != drawn + 1
-                || last.isDescending()
-                || (type != Oids.INT4 && type != Oids.INT8)) {
-            return null;
-        }
-        @Nullable Object[] sample = row.clone();
-        sample[drawn] = type == Oids.INT4 ? (Object) 0 : (Object) 0L;
-        int width = type == Oids.INT4 ? Integer.BYTES : Long.BYTES;
-        var key = keyOf(index, sample);
-        return key == null || transaction.privateRanges().contains(key)
-                ? null
-                : new LockBatch.DrawnKey(Key.wrap(Arrays.copyOf(key, key.length - width)), width);
     }
 }

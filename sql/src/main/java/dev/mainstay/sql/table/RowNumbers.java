@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -24,6 +25,8 @@ public final class RowNumbers {
     /// By the oid of the database.
     final Map<Integer, TableCounts> counts = new ConcurrentHashMap<>();
 
+    private final TableCounts.Counts uncounted = new TableCounts().of(0);
+
     public RowNumbers(TransactionManager transactions) {
         this.transactions = transactions;
     }
@@ -32,9 +35,19 @@ public final class RowNumbers {
         return counts.computeIfAbsent(databaseOid, _ -> new TableCounts());
     }
 
+    /// Returns the counters for a transaction's use of a table or index.
+    TableCounts.Counts counts(Transaction transaction, int relation) {
+        return transaction.dryRun.isRunning()
+                ? uncounted
+                : counts(transaction.databaseOid()).of(relation);
+    }
+
     /// Returns the numbers for the rows that one statement inserts. A statement that has inserted
     /// many rows reserves ever larger blocks, so that a load seldom waits for the log.
-    LongSupplier forStatement(Relation table) {
+    LongSupplier forStatement(Relation table, Transaction transaction) {
+        if (transaction.dryRun.isRunning()) {
+            return transaction.dryRun::unusedNumber;
+        }
         return new LongSupplier() {
             private long used;
             private long next;
@@ -54,8 +67,8 @@ public final class RowNumbers {
     }
 
     /// Returns an id for a large value. All tables share one counter.
-    long nextLargeValue() {
-        return allocate(0, 1);
+    long nextLargeValue(Transaction transaction) {
+        return transaction.dryRun.isRunning() ? transaction.dryRun.unusedNumber() : allocate(0, 1);
     }
 
     private long allocate(int storage, long count) {

@@ -29,6 +29,7 @@ import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
@@ -43,7 +44,7 @@ public final class StoredTables implements TableAccess {
     private final CatalogHistory pastCatalogs = new CatalogHistory();
     public final CatalogStatistics.Cache statistics = new CatalogStatistics.Cache();
     private final RowNumbers numbers;
-    private final TableCounts.Counts uncounted = new TableCounts().of(0);
+
     final ModifiedRowCounts modified;
 
     public StoredTables(TransactionManager transactions) {
@@ -54,18 +55,25 @@ public final class StoredTables implements TableAccess {
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
         var source = beginScan(plan.table(), null, execution);
-        var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.table().oid());
+        execution.transaction().dryRun.noteScan(false);
+        var counts = numbers.counts(execution.transaction(), plan.table().oid());
         counts.add(Kind.SCANS);
         return new TableScan(plan, source, execution, counts);
     }
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
+        var dryRun = execution.transaction().dryRun;
+        if (dryRun.isActive()) {
+            dryRun.noteScan(
+                    plan.isUniqueMatch()
+                            && Arrays.stream(plan.columns()).anyMatch(one -> one == Plan.ROW_KEY));
+        }
         if (TidLookup.is(plan)) {
             return new TidScan(plan, beginScan(plan.table(), null, execution), execution);
         }
         var source = beginScan(plan.table(), plan.index(), execution);
-        var counts = numbers.counts(execution.transaction().databaseOid()).of(plan.index().oid());
+        var counts = numbers.counts(execution.transaction(), plan.index().oid());
         counts.add(Kind.SCANS);
         if (!plan.index().isBtree()) {
             return new TokenScan(plan, source, execution, counts);
@@ -75,16 +83,11 @@ public final class StoredTables implements TableAccess {
                 plan, source, execution, counts, bitmap == null ? null : scan(bitmap, execution));
     }
 
-    /// Opens a scan of a btree that the statistics do not count.
-    Rows scanUncounted(Plan.IndexScan plan, Execution execution) {
-        var source = beginScan(plan.table(), plan.index(), execution);
-        return new IndexScan(plan, source, execution, uncounted, null);
-    }
-
     @Override
     public boolean isShareable(Plan scan, Execution execution) {
         var table = Fragment.table(scan);
         if (table.storage() == EtcdRows.STORAGE
+                || execution.transaction().dryRun.isRunning()
                 || PastTable.revision(table, execution.catalog()) != 0
                 || FixedSnapshotScans.showsOnlyOwnRows(table, execution.transaction())) {
             return false;

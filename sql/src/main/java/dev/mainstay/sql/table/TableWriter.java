@@ -58,9 +58,8 @@ final class TableWriter {
             RowNumbers numbers,
             ForeignKeyChecks foreignKeys) {
         this.layout = layout;
-        rowNumbers = numbers.forStatement(layout.table());
-        this.counts =
-                numbers.counts(execution.transaction().databaseOid()).of(layout.table().oid());
+        rowNumbers = numbers.forStatement(layout.table(), execution.transaction());
+        this.counts = numbers.counts(execution.transaction(), layout.table().oid());
         this.foreignKeys = foreignKeys;
         rechecks = new KeyRechecks(foreignKeys);
         transaction = execution.transaction();

@@ -51,6 +51,7 @@ public final class KeyLocks {
             return true;
         }
         transaction.checkCancelled();
+        transaction.dryRun.noteRowLock(request);
         // As in PostgreSQL, a row that has changed already is not waited for.
         checkUnchanged(key, strength);
         boolean isTaken = transaction.locks.take(request, wait);
@@ -87,7 +88,7 @@ public final class KeyLocks {
     ///   another transaction has stored the key
     public boolean lockPipelined(byte[] key, RowLockMode strength, @Nullable Runnable clash) {
         boolean isFixed = transaction.isolation() != Isolation.READ_COMMITTED;
-        return store.term() == 0
+        return canPipeline()
                 && (!isFixed || isLarge())
                 && send(key, strength, clash == null ? () -> {} : () -> checkAbsent(key, clash));
     }
@@ -97,7 +98,7 @@ public final class KeyLocks {
     ///
     /// @param check runs with the lock, before [#awaitPipelined] returns
     public boolean lockThenCheck(byte[] key, RowLockMode strength, Runnable check) {
-        return store.term() == 0 && isLarge() && send(key, strength, check);
+        return canPipeline() && isLarge() && send(key, strength, check);
     }
 
     /// Requests locks without waiting for the replies. Returns false and requests nothing if that
@@ -106,7 +107,7 @@ public final class KeyLocks {
     /// @param check runs before [#awaitPipelined] returns, and must call [WriterLocks#lockAll],
     ///   since some requests may not have been sent
     public boolean requestAllThenCheck(List<WriterLocks.Wanted> wanted, Runnable check) {
-        if (store.term() != 0 || !isLarge()) {
+        if (!canPipeline() || !isLarge()) {
             return false;
         }
         for (var one : wanted) {
@@ -117,6 +118,13 @@ public final class KeyLocks {
             awaitPipelined();
         }
         return true;
+    }
+
+    /// While sequence values are drawn ahead, each row lock must pass [DryRun#noteRowLock].
+    private boolean canPipeline() {
+        return store.term() == 0
+                && !transaction.dryRun.isRunning()
+                && !transaction.dryRun.hasDrawn();
     }
 
     private boolean isLarge() {

@@ -167,6 +167,10 @@ public final class PrivateRanges {
         lastFound = null;
     }
 
+    boolean isEmpty() {
+        return ranges.isEmpty();
+    }
+
     public boolean contains(byte[] key) {
         return find(key) != null;
     }

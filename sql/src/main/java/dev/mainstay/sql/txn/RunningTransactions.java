@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.txn.owner.OwnedLocks;
+import dev.mainstay.sql.txn.owner.LockLoss;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.TxnId;
@@ -44,7 +44,7 @@ public final class RunningTransactions {
         var _ = store.commit(new ReplicatedStore.Effects(store.newId(), writes, List.of()));
         var record = store.record(marker.bytes());
         if (record == null) {
-            throw OwnedLocks.lost();
+            throw LockLoss.error();
         }
         return FIRST_ID + VersionRecords.modRevision(record);
     }

@@ -80,7 +80,7 @@ public final class Savepoints {
         transaction.changeLog().rollbackTo(mark.changes);
         largeObjects.rollbackTo(mark.largeObjects);
 
-        if (transaction.isolation() != Isolation.SERIALIZABLE) {
+        if (transaction.isolation() != Isolation.SERIALIZABLE || transaction.dryRun.isRunning()) {
             // Other transactions may change what only the undone work depended on.
             readSet.rollbackTo(mark.relied);
         }

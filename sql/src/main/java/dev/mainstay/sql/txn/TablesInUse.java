@@ -88,6 +88,7 @@ public final class TablesInUse {
 
     /// Adds a table to [#adopted()].
     public void adopt(int relation) {
+        transaction.dryRun.beforeEffect();
         var more = new HashSet<>(adopted);
         more.add(relation);
         adopted = Set.copyOf(more);
@@ -217,7 +218,9 @@ public final class TablesInUse {
     ///
     /// @param isMaintained tests the newest descriptor of the table
     public void expectStorage(int relation, int storage, Predicate<StoredValue> isMaintained) {
-        scanned.putIfAbsent(storage, new ScannedStorage(relation, isMaintained));
+        if (!transaction.dryRun.isRunning()) {
+            scanned.putIfAbsent(storage, new ScannedStorage(relation, isMaintained));
+        }
     }
 
     /// Checks [#expectStorage] just before the commit, whose read set covers the time from here on.
@@ -243,7 +246,9 @@ public final class TablesInUse {
         if (!isCurrent(relation)) {
             return false;
         }
-        checked.merge(relation, 1 << mode, (a, b) -> a | b);
+        if (!transaction.dryRun.isRunning()) {
+            checked.merge(relation, 1 << mode, (a, b) -> a | b);
+        }
         return true;
     }
 
@@ -305,7 +310,9 @@ public final class TablesInUse {
 
     /// Forgets which tables were checked, because of released locks or an imported snapshot.
     void forgetChecks() {
-        checked.clear();
+        if (!transaction.dryRun.isRunning()) {
+            checked.clear();
+        }
     }
 
     /// Records that a statement writes a table. Until [#endWriting], not even the statement's own
@@ -317,7 +324,9 @@ public final class TablesInUse {
     /// Returns the counter of the rows that this transaction has inserted under a storage number.
     /// The planner needs it, because the store's sizes lack these rows.
     public AtomicLong insertedRows(int storage) {
-        return inserted.computeIfAbsent(storage, _ -> new AtomicLong());
+        return transaction.dryRun.isRunning()
+                ? new AtomicLong()
+                : inserted.computeIfAbsent(storage, _ -> new AtomicLong());
     }
 
     public void endWriting(Object statement) {

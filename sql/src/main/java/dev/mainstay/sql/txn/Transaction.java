@@ -57,6 +57,7 @@ public final class Transaction {
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
     private final KeyLocks keyLocks;
     public final LockPrefetch prefetch;
+    public final DryRun dryRun = new DryRun(this);
     final ReusedKeys reusedKeys;
 
     private int command;
@@ -143,6 +144,7 @@ public final class Transaction {
 
     /// Returns the id that `pg_current_xact_id()` shows. The first call assigns it, by a commit.
     public long shownId() {
+        dryRun.beforeEffect();
         return number.show(() -> privateRanges.announce(locks));
     }
 
@@ -169,6 +171,9 @@ public final class Transaction {
         isCancelled = false;
         command++;
         snapshots.isAssuming &= !isProven || snapshots.depth() > 0;
+        if (snapshots.depth() == 0) {
+            dryRun.end();
+        }
         locks.beginStatement();
         privateRanges.beginCommand(command, snapshots.hasOthers());
         if (snapshots.hasBegun() && isolation != Isolation.READ_COMMITTED) {
@@ -210,10 +215,14 @@ public final class Transaction {
             return StoredValue.own(ahead.record(key));
         }
         var record = now.view().record(key);
-        if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
+        if (recordsReads()) {
             readSet.addRecord(key, record);
         }
         return StoredValue.of(record);
+    }
+
+    private boolean recordsReads() {
+        return isolation == Isolation.SERIALIZABLE && !isReadOnly && !dryRun.isRunning();
     }
 
     /// Returns a value that this transaction has written and then replaced or deleted, or null.
@@ -260,7 +269,7 @@ public final class Transaction {
         if (ahead != null) {
             return merged(ahead, now.command(), from, to, isDescending);
         }
-        if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
+        if (recordsReads()) {
             readSet.addScanned(KeyRange.copyOf(from, to), now.view().position());
         }
         return merged(now.view(), now.command(), from, to, isDescending)
@@ -305,6 +314,7 @@ public final class Transaction {
         checkWritable();
         beforeImages.save(key);
         written.add(key, value);
+        dryRun.noteWrite();
         if (privateRanges.append(key, value, command, snapshots.depth())) {
             return;
         }

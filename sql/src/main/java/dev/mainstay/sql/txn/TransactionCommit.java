@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.owner.Annulment;
-import dev.mainstay.sql.txn.owner.OwnedLocks;
+import dev.mainstay.sql.txn.owner.LockLoss;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.txn.store.ReplicatedStore.CommitResult;
 import dev.mainstay.sql.txn.store.ReplicatedStore.Effects;
@@ -167,7 +167,7 @@ final class TransactionCommit {
             // The predecessors need the same rows from the next leader.
             var _ = transaction.predecessors().await();
             if (i == TERMS_MAX || !takeNextId()) {
-                throw OwnedLocks.lost();
+                throw LockLoss.error();
             }
         }
     }

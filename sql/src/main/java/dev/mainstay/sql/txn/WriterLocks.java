@@ -147,7 +147,7 @@ public final class WriterLocks {
         if (!transaction.isOwn(row)) {
             transaction.checkCancelled();
             var request = new LockRequest(Key.wrap(row), strength.mode());
-            if (!locks.wasFree(request)) {
+            if (!locks.prefetched().claimProbe(request)) {
                 locks.passThrough(request.key(), () -> locks.take(request, LockWait.BLOCK));
             }
         }

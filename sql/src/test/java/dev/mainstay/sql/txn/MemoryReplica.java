@@ -3,6 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempDirectory;
+import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.sql.txn.store.CommitCommands;
@@ -35,6 +36,9 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,8 +185,31 @@ public final class MemoryReplica implements ReplicatedStore {
         }
         var leader = nodes.stream().filter(node -> node.term != 0).findFirst();
         return leader.isPresent()
-                ? leader.get().locks().openForeign(0, session)
+                ? drawing(leader.get().locks().openForeign(0, session), leader.get().counting)
                 : locks().openOnNode(session);
+    }
+
+    /// Returns an owner that also makes the draws of a batch, as the lock stream does.
+    @SuppressWarnings("ReferenceEquality") // an owner is equal only to itself
+    private static LockOwner drawing(LockOwner owner, UnaryOperator<byte[]> sequences) {
+        InvocationHandler handler =
+                (self, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return self == arguments[0];
+                    }
+                    if (arguments != null && arguments[0] instanceof LockBatch batch) {
+                        return batch.take(
+                                sequences, one -> owner.take(one, false, 0), owner::reduce);
+                    }
+                    try {
+                        return method.invoke(owner, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                };
+        var type = LockOwner.class;
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     @Override

@@ -17,18 +17,15 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
 
     /// Whether serving the batch may block, and so needs a thread of its own.
     boolean mayBlock() {
-        return batch.draw() != null || batch.skipUntil() > 0;
+        return !batch.draws().isEmpty() || batch.skipUntil() > 0;
     }
 
     /// Serves the batch, and passes the reply on, now or later and on any thread.
     void serve(Consumer<byte[]> reply) {
         service.commitAwaited().run();
         owner.checkOpen();
-        var draw = batch.draw();
-        var drawn = draw == null ? null : service.sequences().apply(draw.request());
-        var taken = batch.take(drawn, this::tryLock, owner::reduce);
-        Consumer<Boolean> finish =
-                isProven -> reply.accept(encode(new LockBatch.Reply(taken, isProven, drawn)));
+        var done = batch.take(service.sequences(), this::tryLock, owner::reduce);
+        Consumer<Boolean> finish = isProven -> reply.accept(encode(done, isProven));
         if (batch.proof() == LockBatch.Proof.NONE) {
             finish.accept(false);
         } else {
@@ -43,11 +40,12 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
                 : owner.request(real -> real.take(request, false, 0));
     }
 
-    private byte[] encode(LockBatch.Reply reply) {
-        var out = new ByteSink(32).int64(service.log().index()).int8(reply.isProven() ? 1 : 0);
+    private byte[] encode(LockBatch.Reply reply, boolean isProven) {
+        var out = new ByteSink(32).int64(service.log().index()).int8(isProven ? 1 : 0);
         out.varint(reply.taken().size());
         reply.taken().forEach(isTaken -> out.int8(isTaken ? 1 : 0));
-        return (reply.drawn() == null ? out : out.raw(reply.drawn())).toByteArray();
+        reply.drawn().forEach(out::int64);
+        return out.toByteArray();
     }
 
     /// Reads a reply, after its index.
@@ -57,8 +55,11 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
         for (long left = in.varint(); left > 0; left--) {
             taken.add(in.flag());
         }
-        return new LockBatch.Reply(
-                taken, isProven, in.remaining() == 0 ? null : in.raw(in.remaining()));
+        var drawn = new ArrayList<Long>(0);
+        while (in.remaining() > 0) {
+            drawn.add(in.int64());
+        }
+        return new LockBatch.Reply(taken, isProven, drawn);
     }
 
     static void write(LockBatch batch, ByteSink out) {
@@ -66,12 +67,8 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
                 .int8(batch.proof() == LockBatch.Proof.STRICT ? 1 : 0);
         out.varint(batch.skipUntil()).varint(batch.requests().size());
         batch.requests().forEach(request -> write(request.key().bytes(), out.int8(request.mode())));
-        var draw = batch.draw();
-        if (draw != null) {
-            write(draw.request(), out);
-            if (draw.key() != null) {
-                write(draw.key().prefix().bytes(), out).int8(draw.key().width());
-            }
+        for (var draw : batch.draws()) {
+            write(draw.request(), out.varint(draw.position())).int64(draw.placeholder());
         }
     }
 
@@ -88,16 +85,11 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
             int mode = in.int8();
             requests.add(new LockRequest(Key.wrap(bytes(in)), mode));
         }
-        LockBatch.Draw draw = null;
-        if (in.remaining() > 0) {
-            var request = bytes(in);
-            var key =
-                    in.remaining() == 0
-                            ? null
-                            : new LockBatch.DrawnKey(Key.wrap(bytes(in)), in.int8());
-            draw = new LockBatch.Draw(request, key);
+        var draws = new ArrayList<LockBatch.Draw>(0);
+        while (in.remaining() > 0) {
+            draws.add(new LockBatch.Draw((int) in.varint(), bytes(in), in.int64()));
         }
-        return new LockBatch(requests, skipUntil, needsProof ? proof : LockBatch.Proof.NONE, draw);
+        return new LockBatch(requests, skipUntil, needsProof ? proof : LockBatch.Proof.NONE, draws);
     }
 
     private static byte[] bytes(ByteSource in) {

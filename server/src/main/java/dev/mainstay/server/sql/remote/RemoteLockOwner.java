@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,13 @@ final class RemoteLockOwner implements LockOwner {
     /// The id that [Op#OPEN_WRITER] has named, or 0.
     private long commitId;
 
-    /// Whether the leader has answered a request for a lock since, and so guards `commitId`.
+    /// The id of [#expectCommitUnder], and that id if it was sent with `commitId`.
+    private @Nullable TxnId expectedId;
+
+    private @Nullable TxnId sentId;
+
+    /// Whether the leader has answered a request for a lock since, and so guards `commitId` and
+    /// `sentId`.
     private boolean isGuarded;
 
     private boolean isCommitIdUsed;
@@ -112,6 +119,11 @@ final class RemoteLockOwner implements LockOwner {
                 synchronized (stream.cache) {
                     stream.sendOneWay(Op.OPEN_WRITER, out -> describe(out).int64(commitId));
                     isOpen = true;
+                }
+                if (expectedId != null) {
+                    var id = expectedId;
+                    sendOneWay(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
+                    sentId = id;
                 }
             }
         }
@@ -283,6 +295,15 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void reduce(Map<Key, Integer> kept) {
+        reduce(kept, this::confirm);
+    }
+
+    @Override
+    public void reduceSoon(Map<Key, Integer> kept) {
+        reduce(kept, this::sendOneWay);
+    }
+
+    private void reduce(Map<Key, Integer> kept, BiConsumer<Op, Consumer<ByteSink>> sender) {
         synchronized (stream.cache) {
             stream.cache.reduce(this, kept);
             if (!isOpen) {
@@ -291,7 +312,7 @@ final class RemoteLockOwner implements LockOwner {
         }
         if (isLeaderNew) {
             LinkProtocol.encodeLocks(kept)
-                    .forEach(piece -> confirm(Op.REDUCE, out -> out.raw(piece)));
+                    .forEach(piece -> sender.accept(Op.REDUCE, out -> out.raw(piece)));
             return;
         }
         // An older leader can only move whole keys, to an owner that then ends.
@@ -339,7 +360,14 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public void commitUnder(TxnId id) {
-        call(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
+        if (!isGuarded || !id.equals(sentId)) {
+            call(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
+        }
+    }
+
+    @Override
+    public void expectCommitUnder(TxnId id) {
+        expectedId = id;
     }
 
     @Override

@@ -58,7 +58,14 @@ final class PreparedCommands {
     }
 
     RunningStatement execute(ExecuteStmt statement, StatementSource source) {
-        return bind(statement, source, dispatcher::start);
+        var named = context.statements.get(statement.name());
+        if (!context.postponed.appliesTo(named.compiled)) {
+            return bind(statement, source, dispatcher::start);
+        }
+        named.compiled =
+                context.postponed.refresh(named.compiled, one -> arguments(statement, source, one));
+        named.countRun(context.settings);
+        return dispatcher.start(named.compiled, arguments(statement, source, named.compiled));
     }
 
     /// Evaluates the arguments of EXECUTE, and passes them with the prepared statement to `runner`.
@@ -73,7 +80,12 @@ final class PreparedCommands {
         }
         named.compiled = compiler.refresh(named.compiled);
         named.countRun(context.settings);
-        var types = named.compiled.parameterTypes();
+        return runner.apply(named.compiled, arguments(statement, source, named.compiled));
+    }
+
+    private @Nullable Object[] arguments(
+            ExecuteStmt statement, StatementSource source, CompiledStatement compiled) {
+        var types = compiled.parameterTypes();
         if (types.size() != statement.params().size()) {
             throw SqlErrors.syntax(
                             "wrong number of parameters for prepared statement \""
@@ -86,12 +98,9 @@ final class PreparedCommands {
                                     + statement.params().size()
                                     + ".");
         }
-        var arguments =
-                types.isEmpty()
-                        ? Session.NO_ARGUMENTS
-                        : context.engine()
-                                .evaluate(source, statement.params(), types, context.work());
-        return runner.apply(named.compiled, arguments);
+        return types.isEmpty()
+                ? Session.NO_ARGUMENTS
+                : context.engine().evaluate(source, statement.params(), types, context.work());
     }
 
     RunningStatement deallocate(DeallocateStmt statement) {

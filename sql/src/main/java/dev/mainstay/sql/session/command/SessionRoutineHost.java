@@ -62,7 +62,7 @@ final class SessionRoutineHost implements RoutineHost {
 
     @Override
     public List<RawStmt> parse(String text) {
-        return context.engine().parse(text, context.client::sendNotice).stream()
+        return context.engine().parse(text, context::sendNotice).stream()
                 .map(StatementSource::raw)
                 .toList();
     }
@@ -158,12 +158,14 @@ final class SessionRoutineHost implements RoutineHost {
 
     @Override
     public Runnable pinCursor(String name) {
+        context.env.beforeEffect();
         context.portals.get(name, "cursor").isPinned = true;
         return () -> context.portals.remove(name);
     }
 
     @Override
     public long nextCursorNumber() {
+        context.env.beforeEffect();
         return ++numbers;
     }
 
@@ -194,6 +196,7 @@ final class SessionRoutineHost implements RoutineHost {
 
     @Override
     public void endTransaction(boolean isCommit, boolean isChained) {
+        context.env.beforeEffect();
         if (savepoints > 0) {
             throw new SqlException(
                     SqlState.INVALID_TRANSACTION_TERMINATION,
@@ -218,6 +221,7 @@ final class SessionRoutineHost implements RoutineHost {
     @Override
     public void openCursor(
             String name, EmbeddedSql command, Bindings bindings, @Nullable Boolean isScroll) {
+        context.env.beforeEffect();
         var compiled = ready(command, bindings).compiled.with(bindings.variables());
         if (compiled.columns() == null) {
             throw new SqlException(

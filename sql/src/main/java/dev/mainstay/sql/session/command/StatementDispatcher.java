@@ -65,6 +65,9 @@ public final class StatementDispatcher implements Dispatcher {
 
     @Override
     public RunningStatement start(CompiledStatement compiled, @Nullable Object[] arguments) {
+        if (!compiled.isPlanned() || !(compiled.source().statement() instanceof PreparableStmt)) {
+            context.env.beforeEffect();
+        }
         if (writes(compiled)) {
             context.cancellation.noteWriting();
         }
@@ -114,6 +117,7 @@ public final class StatementDispatcher implements Dispatcher {
     public RunningStatement startOrResume(Portal portal, boolean isCurrent) {
         if (!isCurrent) {
             context.expireProof();
+            context.env.beforeEffect();
         }
         var running = portal.running();
         if (running == null) {
@@ -153,13 +157,12 @@ public final class StatementDispatcher implements Dispatcher {
     }
 
     private RunningStatement query(
-            CompiledStatement bound, PreparableStmt statement, @Nullable Object[] arguments) {
+            CompiledStatement compiled, PreparableStmt statement, @Nullable Object[] arguments) {
         context.modes.markUsed();
-        if (!planOf(bound).isReadOnly()) {
+        var plan = planOf(compiled);
+        if (!plan.isReadOnly()) {
             context.modes.checkWritable(CommandTag.of(statement));
         }
-        var compiled = context.postponed.finish(bound, arguments);
-        var plan = planOf(compiled);
         if (!plan.isSpeculative() && context.block.awaitPredecessors()) {
             // The statement must see all that the predecessors have committed.
             return query(context.compiler.refresh(compiled), statement, arguments);

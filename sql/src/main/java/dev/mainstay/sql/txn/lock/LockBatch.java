@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /// One message to a remote leader: row locks to take if they are free, and what else the statement
-/// needs from there. The leader draws the sequence value, tries the locks, and then proves.
+/// needs from there. The leader tries the locks and draws the sequence values in the statement's
+/// order, and then proves.
 ///
 /// @param skipUntil 0 to stop at the first lock that is not free; else such locks are skipped,
 ///   until so many are taken
-public record LockBatch(
-        List<LockRequest> requests, int skipUntil, Proof proof, @Nullable Draw draw) {
+public record LockBatch(List<LockRequest> requests, int skipUntil, Proof proof, List<Draw> draws) {
 
     /// Whether the reply must cover every acknowledged commit, and what may prove that.
     public enum Proof {
@@ -25,40 +25,52 @@ public record LockBatch(
         STRICT
     }
 
-    /// A request for the next value of a sequence, whose answer begins with the value.
+    /// A request for the next value of a sequence. Its answer begins with the value, and is empty
+    /// if the leader refuses.
     ///
-    /// @param key the unique key that the value will end, or null
+    /// @param position how many of the lock requests come before it
+    /// @param placeholder stands for the value in the keys of later lock requests
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-    public record Draw(byte[] request, @Nullable DrawnKey key) {}
+    public record Draw(int position, byte[] request, long placeholder) {
 
-    /// A key that ends in an integer of `width` bytes, which is not known yet.
-    public record DrawnKey(Key prefix, int width) {
         /// A mistake here costs only a round trip, since the statement computes its keys itself.
-        private LockRequest lock(long value) {
-            var key = Arrays.copyOf(prefix.bytes(), prefix.length() + width);
-            for (int i = 1; i <= width; i++) {
-                key[key.length - i] = (byte) (value >> (Byte.SIZE * (i - 1)));
+        private void replace(byte[] key, long value, byte[] result) {
+            for (int width = Long.BYTES; width >= Integer.BYTES; width /= 2) {
+                var sought = keyPart(placeholder, width);
+                for (int at = key.length - width; at > Integer.BYTES; at--) {
+                    if (Arrays.equals(key, at, at + width, sought, 0, width)) {
+                        System.arraycopy(keyPart(value, width), 0, result, at, width);
+                        return;
+                    }
+                }
             }
-            key[prefix.length()] ^= Byte.MIN_VALUE;
-            return new LockRequest(Key.wrap(key), RowLockMode.UPDATE.mode());
+        }
+
+        private static byte[] keyPart(long value, int width) {
+            var all = ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+            var part = Arrays.copyOfRange(all, Long.BYTES - width, Long.BYTES);
+            part[0] ^= Byte.MIN_VALUE;
+            return part;
         }
     }
 
-    /// @param taken the result of each of [#requestsAfter] that the leader has tried
-    /// @param drawn the answer to the [Draw], or null if nothing was drawn
-    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-    public record Reply(List<Boolean> taken, boolean isProven, byte @Nullable [] drawn) {
-        public static final Reply NONE = new Reply(List.of(), false, null);
+    /// @param taken the result of each request that the leader has tried
+    /// @param drawn the value of each draw that the leader has made
+    public record Reply(List<Boolean> taken, boolean isProven, List<Long> drawn) {
+        public static final Reply NONE = new Reply(List.of(), false, List.of());
     }
 
-    /// Returns the requests, followed by one for the key of a drawn value.
-    public List<LockRequest> requestsAfter(byte @Nullable [] drawn) {
-        if (drawn == null || draw == null || draw.key == null) {
-            return requests;
+    /// Returns a request, with drawn values for the placeholders in its key.
+    public LockRequest request(int index, List<Long> drawn) {
+        var request = requests.get(index);
+        if (drawn.isEmpty()) {
+            return request;
         }
-        var all = new ArrayList<>(requests);
-        all.add(draw.key.lock(ByteBuffer.wrap(drawn).getLong()));
-        return all;
+        var key = request.key().bytes().clone();
+        for (int i = 0; i < drawn.size() && draws.get(i).position <= index; i++) {
+            draws.get(i).replace(request.key().bytes(), drawn.get(i), key);
+        }
+        return new LockRequest(Key.wrap(key), request.mode());
     }
 
     /// Whether a request only tests that nobody writes a row. The leader does not keep that lock.
@@ -66,16 +78,19 @@ public record LockBatch(
         return request.mode() == RowLockMode.EXISTENCE.mode();
     }
 
-    /// Tries the locks in their order, and returns [Reply#taken].
+    /// Serves the requests and draws in their order, and returns a reply that is not proven.
     ///
+    /// @param sequences answers a [Draw]
     /// @param reduce see [LockOwner#reduce]
-    public List<Boolean> take(
-            byte @Nullable [] drawn,
+    public Reply take(
+            UnaryOperator<byte[]> sequences,
             Predicate<LockRequest> tryLock,
             Consumer<Map<Key, Integer>> reduce) {
         var taken = new ArrayList<Boolean>();
+        var drawn = new ArrayList<Long>(0);
         int count = 0;
-        for (var request : requestsAfter(drawn)) {
+        for (int i = 0; drawUpTo(i, sequences, drawn) && i < requests.size(); i++) {
+            var request = request(i, drawn);
             boolean isTaken = tryLock.test(request);
             taken.add(isTaken);
             if (isTaken && isProbe(request)) {
@@ -85,6 +100,18 @@ public record LockBatch(
                 break;
             }
         }
-        return taken;
+        return new Reply(taken, false, drawn);
+    }
+
+    /// Makes the draws that come before a request. Returns false if one is refused.
+    private boolean drawUpTo(int index, UnaryOperator<byte[]> sequences, List<Long> drawn) {
+        while (drawn.size() < draws.size() && draws.get(drawn.size()).position <= index) {
+            var answer = sequences.apply(draws.get(drawn.size()).request);
+            if (answer.length == 0) {
+                return false;
+            }
+            drawn.add(ByteBuffer.wrap(answer).getLong());
+        }
+        return true;
     }
 }

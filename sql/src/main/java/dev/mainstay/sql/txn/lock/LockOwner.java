@@ -66,10 +66,9 @@ public interface LockOwner {
         return requests.stream().takeWhile(request -> take(request, false, 0)).toList();
     }
 
-    /// Serves a batch in one round trip. An owner may leave the proof and the draw to its caller.
+    /// Serves a batch in one round trip. An owner may leave the proof and the draws to its caller.
     default LockBatch.Reply takeBatch(LockBatch batch) {
-        var taken = batch.take(null, request -> take(request, false, 0), this::reduce);
-        return new LockBatch.Reply(taken, false, null);
+        return batch.take(_ -> new byte[0], request -> take(request, false, 0), this::reduce);
     }
 
     /// Waits for all locks that [#takePipelined] requested.
@@ -86,6 +85,11 @@ public interface LockOwner {
     /// Releases all but the given modes of the given keys. When it returns, other owners can take
     /// them.
     void reduce(Map<Key, Integer> kept);
+
+    /// Like [#reduce], but does not wait for a remote leader.
+    default void reduceSoon(Map<Key, Integer> kept) {
+        reduce(kept);
+    }
 
     /// Announces that the transaction with this id is about to write to the log, so that the leader
     /// annuls it before it revokes the locks. Returns the term in which the locks are held.
@@ -106,6 +110,9 @@ public interface LockOwner {
 
     /// Like [#guard], for a commit whose log id differs from the transaction's id.
     void commitUnder(TxnId id);
+
+    /// Names the id of [#commitUnder] early, so that the next request for a row can carry it.
+    default void expectCommitUnder(TxnId id) {}
 
     /// Separates the locks from their session, which continues while they stay held.
     void detach();

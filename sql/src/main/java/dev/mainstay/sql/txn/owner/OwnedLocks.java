@@ -1,6 +1,5 @@
 package dev.mainstay.sql.txn.owner;
 
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
@@ -47,6 +46,9 @@ public final class OwnedLocks {
     private final HeldLocks held;
     private final PrefetchedLocks prefetched;
 
+    /// Not null during a dry run, which neither takes nor releases a lock.
+    private @Nullable AssumedLocks assumed;
+
     /// The requests that [#takePipelined] has sent, and the owner through which it sent them.
     private final List<LockRequest> pending = new ArrayList<>(0);
 
@@ -65,19 +67,11 @@ public final class OwnedLocks {
     /// Volatile, like the next three: written under `mutex` or by a canceller, read by any thread.
     private volatile @Nullable LockOwner owner;
 
-    private volatile Loss loss = Loss.NONE;
+    private volatile LockLoss loss = LockLoss.NONE;
     private volatile boolean isCancelled;
 
     /// The owner through which spilled locks are being reclaimed, once it has reserved them.
     private volatile @Nullable LockOwner reserver;
-
-    /// Which locks were forfeited.
-    private enum Loss {
-        NONE,
-        /// Only ACCESS SHARE locks. A snapshot stays correct without them, so reading may continue.
-        READ_LOCKS,
-        OTHERS
-    }
 
     /// @param session the session's process id; 0 for the node's own work
     /// @param isOnNode see [LeaderLocks#openOnNode]
@@ -104,7 +98,10 @@ public final class OwnedLocks {
 
     /// Clears an earlier cancellation, so that the new statement can wait for locks.
     public void beginStatement() {
-        prefetched.release();
+        // A dry run has predicted the locks of the statement's functions too.
+        if (!prefetched.hasPredicted()) {
+            prefetched.release();
+        }
         if (isCancelled) {
             isCancelled = false;
             var present = owner;
@@ -127,11 +124,18 @@ public final class OwnedLocks {
     }
 
     public int modes(Key key) {
-        return held.modes(key);
+        return held.modes(key) | (assumed == null ? 0 : assumed.modes(key));
     }
 
     public boolean holds(LockRequest request) {
-        return held.includes(request);
+        return assumed == null
+                ? held.includes(request)
+                : request.isIncludedIn(modes(request.key()));
+    }
+
+    /// Begins a dry run, or ends it with null.
+    public void assume(@Nullable AssumedLocks locks) {
+        assumed = locks;
     }
 
     /// Takes a lock unless it is already held. Returns false only with [LockWait#NEVER].
@@ -141,6 +145,12 @@ public final class OwnedLocks {
 
     /// Takes a lock even if a stronger one includes it.
     public boolean ask(LockRequest request, LockWait wait) {
+        if (assumed != null) {
+            assumed.take(
+                    request,
+                    table -> prefetched.fetchTable(currentOwner(), table, isCacheable(table)));
+            return true;
+        }
         return atLeader(present -> {
             checkKept(!request.isForReading());
             present.setDeadlockTimeout(deadlockMillis.getAsLong());
@@ -165,22 +175,23 @@ public final class OwnedLocks {
 
     /// Asks for locks that the statement will probably take; see [PrefetchedLocks]. Tries only
     /// once, and gets nothing if the leader is lost.
-    public LockBatch.Reply prefetch(LockBatch batch) {
+    public LockBatch.Reply prefetch(LockBatch batch, boolean isPrediction) {
         try {
-            return prefetched.fetch(currentOwner(), batch);
+            return prefetched.fetch(currentOwner(), batch, isPrediction);
         } catch (LostException _) {
             return LockBatch.Reply.NONE;
         }
     }
 
-    /// Whether the last [#prefetch] of this statement has found a lock free.
-    public boolean wasFree(LockRequest request) {
-        return prefetched.isFree(request);
+    public PrefetchedLocks prefetched() {
+        return prefetched;
     }
 
     /// Releases the locks of [#prefetch] that the statement has not taken.
     public void releasePrefetched() {
-        prefetched.release();
+        if (assumed == null) {
+            prefetched.release();
+        }
     }
 
     /// The leader would refuse to cache a table on which this owner has a strong lock.
@@ -224,6 +235,9 @@ public final class OwnedLocks {
 
     /// Tries to take locks without waiting. Returns false if it has taken only some.
     public boolean takeFree(List<LockRequest> requests) {
+        if (assumed != null || requests.stream().allMatch(prefetched::isFree)) {
+            return requests.stream().allMatch(request -> take(request, LockWait.NEVER));
+        }
         return atLeader(present -> {
             checkKept(true);
             var taken = present.takeFree(requests);
@@ -248,7 +262,7 @@ public final class OwnedLocks {
 
     public boolean takePipelined(LockRequest request) {
         var present = pending.isEmpty() ? owner : pendingAt;
-        if (present == null || holds(request) || prefetched.isFree(request)) {
+        if (present == null || assumed != null || holds(request) || prefetched.isFree(request)) {
             return false;
         }
         prefetched.release();
@@ -307,6 +321,10 @@ public final class OwnedLocks {
 
     /// Releases all but the given modes of the given keys. Never fails.
     public void reduce(Map<Key, Integer> kept) {
+        if (assumed != null) {
+            assumed.reduce(kept);
+            return;
+        }
         prefetched.forget(kept);
         mutex.lock();
         try {
@@ -332,25 +350,14 @@ public final class OwnedLocks {
     }
 
     public boolean hasLost() {
-        return loss != Loss.NONE;
+        return loss != LockLoss.NONE;
     }
 
     /// Throws 40001 if locks were forfeited.
     ///
     /// @param isWriting if false, the loss of read locks is ignored
     void checkKept(boolean isWriting) {
-        if (loss == Loss.OTHERS || (loss == Loss.READ_LOCKS && isWriting)) {
-            throw lost();
-        }
-    }
-
-    public static SqlException lost() {
-        return SqlErrors.serializationFailure(
-                        "could not serialize access because the transaction has lost its locks")
-                .withDetail(
-                        "The leader has changed or was out of reach, and another session may have"
-                                + " had one of the locks meanwhile.")
-                .withHint("The transaction might succeed if retried.");
+        loss.check(isWriting);
     }
 
     /// Prepares a commit: ensures that the transaction and its session hold all their locks at one
@@ -383,6 +390,14 @@ public final class OwnedLocks {
             }
             return term;
         });
+    }
+
+    /// See [LockOwner#expectCommitUnder]. Does nothing before the first lock.
+    public void expectCommitUnder(TxnId id) {
+        var present = owner;
+        if (present != null) {
+            present.expectCommitUnder(id);
+        }
     }
 
     /// See [LockOwner#guardedId].
@@ -420,6 +435,9 @@ public final class OwnedLocks {
     /// Repeats `work` until a leader has served it. Fails with 57P03 if no leader does for ten
     /// seconds.
     private <T> T atLeader(Function<LockOwner, T> work) {
+        if (assumed != null) {
+            throw assumed.stop();
+        }
         var retry = new LeaderRetry();
         while (true) {
             try {
@@ -474,7 +492,7 @@ public final class OwnedLocks {
 
     private void reclaim(LockOwner former, LockOwner next) {
         if (!held.reclaim(former.tenure(), next, () -> reserver = next)) {
-            loss = loss != Loss.OTHERS && held.hasOnlyReadLocks() ? Loss.READ_LOCKS : Loss.OTHERS;
+            loss = loss.and(held);
             held.clear();
         }
         if (announced != 0) {
@@ -580,6 +598,6 @@ public final class OwnedLocks {
         held.forgetMarks();
         prefetched.clear();
         releasingCommit = null;
-        loss = Loss.NONE;
+        loss = LockLoss.NONE;
     }
 }

@@ -5,20 +5,25 @@ import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The row locks that the leader has granted to an [OwnedLocks] before its statement asked for
-/// them. They do not count as held: they are not reclaimed, and no commit depends on them. Belongs
-/// to the session's thread.
+/// The locks that the leader has granted to an [OwnedLocks] before its statement asked for them.
+/// They do not count as held: they are not reclaimed, and no commit depends on them. Belongs to the
+/// session's thread.
 ///
 /// They must be released before the statement waits for any lock. It would otherwise hold a later
 /// row while it waits for an earlier one, and could deadlock where PostgreSQL does not.
-final class PrefetchedLocks {
+public final class PrefetchedLocks {
     private final HeldLocks held;
 
     /// True for a granted lock, and false for one that the statement will skip.
     private final Map<LockRequest, Boolean> results = new HashMap<>(0);
+
+    /// The locks that a dry run has predicted, and that the statement has yet to ask for.
+    private final Set<LockRequest> predicted = new HashSet<>(0);
 
     private @Nullable LockOwner granter;
 
@@ -26,22 +31,60 @@ final class PrefetchedLocks {
         this.held = held;
     }
 
-    /// Replaces the prefetched locks by those of a batch.
-    LockBatch.Reply fetch(LockOwner owner, LockBatch batch) {
-        release();
+    /// Adds the locks of a batch.
+    ///
+    /// @param isPrediction whether they are those of a dry run; else they replace all others
+    LockBatch.Reply fetch(LockOwner owner, LockBatch batch, boolean isPrediction) {
+        if (!isPrediction) {
+            release();
+        }
         var reply = owner.takeBatch(batch);
-        granter = owner;
-        var requests = batch.requestsAfter(reply.drawn());
         for (int i = 0; i < reply.taken().size(); i++) {
-            if (reply.taken().get(i) || batch.skipUntil() > 0) {
-                results.merge(requests.get(i), reply.taken().get(i), Boolean::logicalOr);
+            boolean isTaken = reply.taken().get(i);
+            if (isTaken || batch.skipUntil() > 0) {
+                add(owner, batch.request(i, reply.drawn()), isTaken, isPrediction);
             }
         }
         return reply;
     }
 
+    /// Takes a table lock for a dry run. Returns false if the lock is not free.
+    boolean fetchTable(LockOwner owner, LockRequest request, boolean isCacheable) {
+        boolean isTaken =
+                (isCacheable && owner.takeCached(request)) || owner.take(request, false, 0);
+        if (isTaken) {
+            add(owner, request, true, true);
+        }
+        return isTaken;
+    }
+
+    private void add(LockOwner owner, LockRequest request, boolean isTaken, boolean isPredicted) {
+        if (!owner.equals(granter)) {
+            clear();
+            granter = owner;
+        }
+        results.merge(request, isTaken, Boolean::logicalOr);
+        if (isPredicted) {
+            predicted.add(request);
+        }
+    }
+
+    public boolean hasPredicted() {
+        return !predicted.isEmpty();
+    }
+
+    public boolean hasPredictedRows() {
+        return hasPredicted() && predicted.stream().anyMatch(request -> !request.isTable());
+    }
+
+    /// Like [#isFree], for a probe that the statement makes now.
+    public boolean claimProbe(LockRequest request) {
+        predicted.remove(request);
+        return isFree(request);
+    }
+
     /// Returns whether the leader has found a lock free.
-    boolean isFree(LockRequest request) {
+    public boolean isFree(LockRequest request) {
         return Boolean.TRUE.equals(result(request));
     }
 
@@ -58,6 +101,7 @@ final class PrefetchedLocks {
 
     /// Hands a lock over to the caller, if this owner has been granted it.
     boolean claim(LockOwner owner, LockRequest request) {
+        predicted.remove(request);
         return isFree(request)
                 && owner.equals(granter)
                 && !LockBatch.isProbe(request)
@@ -68,12 +112,14 @@ final class PrefetchedLocks {
     void forget(Map<Key, Integer> reduced) {
         if (!results.isEmpty()) {
             results.keySet().removeIf(request -> reduced.containsKey(request.key()));
+            predicted.retainAll(results.keySet());
         }
     }
 
     /// Forgets all locks, because their owner ends.
     void clear() {
         results.clear();
+        predicted.clear();
         granter = null;
     }
 
@@ -90,8 +136,13 @@ final class PrefetchedLocks {
             }
         });
         clear();
-        if (!kept.isEmpty() && !owner.isLost()) {
+        if (kept.isEmpty() || owner.isLost()) {
+            return;
+        }
+        if (kept.keySet().stream().anyMatch(LockRequest::isRow)) {
             owner.reduce(kept);
+        } else {
+            owner.reduceSoon(kept);
         }
     }
 }

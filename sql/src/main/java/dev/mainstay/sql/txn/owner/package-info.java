@@ -1,7 +1,8 @@
 /// Holds the locks of this node's transactions and sessions at the leader, and reclaims them from a
 /// new leader. Start at [OwnedLocks], then read [LeaderLocks].
 ///
-/// - One owner: [HeldLocks], [PrefetchedLocks], [SessionLocks], [LeaderRetry].
+/// - One owner: [HeldLocks], [PrefetchedLocks], [AssumedLocks], [LockLoss], [SessionLocks],
+///   [LeaderRetry].
 /// - All owners of the node: [LocalLockOwners], [LoadedKeys].
 /// - The leader's side: [CachedLocks], [Annulment], [DescriptorRenewals].
 @NullMarked

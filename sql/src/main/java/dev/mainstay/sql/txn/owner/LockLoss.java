@@ -1,0 +1,32 @@
+package dev.mainstay.sql.txn.owner;
+
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+
+/// Which locks an [OwnedLocks] has forfeited.
+public enum LockLoss {
+    NONE,
+    /// Only ACCESS SHARE locks. A snapshot stays correct without them, so reading may continue.
+    READ_LOCKS,
+    OTHERS;
+
+    /// Returns the loss after these locks are forfeited too.
+    LockLoss and(HeldLocks forfeited) {
+        return this != OTHERS && forfeited.hasOnlyReadLocks() ? READ_LOCKS : OTHERS;
+    }
+
+    void check(boolean isWriting) {
+        if (this == OTHERS || (this == READ_LOCKS && isWriting)) {
+            throw error();
+        }
+    }
+
+    public static SqlException error() {
+        return SqlErrors.serializationFailure(
+                        "could not serialize access because the transaction has lost its locks")
+                .withDetail(
+                        "The leader has changed or was out of reach, and another session may have"
+                                + " had one of the locks meanwhile.")
+                .withHint("The transaction might succeed if retried.");
+    }
+}
