@@ -1,5 +1,6 @@
 package dev.mainstay.consensus;
 
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ public final class Firewall {
 
     private final Set<Wire> cut = ConcurrentHashMap.newKeySet();
     private final Set<MemberId> dataTo = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> held = ConcurrentHashMap.newKeySet();
     private final List<Runnable> onHeal = new ArrayList<>();
     private volatile boolean isSilent;
 
@@ -55,11 +57,17 @@ public final class Firewall {
         return isSilent;
     }
 
+    /// The connections whose recipients have stopped at a lost message until the next [#heal].
+    public Set<Socket> held() {
+        return held;
+    }
+
     public void heal() {
         List<Runnable> waiting;
         synchronized (onHeal) {
             cut.clear();
             dataTo.clear();
+            held.clear();
             waiting = List.copyOf(onHeal);
             onHeal.clear();
         }

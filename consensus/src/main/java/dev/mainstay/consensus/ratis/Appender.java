@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
@@ -24,16 +23,15 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replicates a leader's log to one follower, on its own thread, with one request in flight. Only
-/// acknowledged entries count as sent, so a broken connection loses nothing.
+/// Replicates a leader's log to one follower, on its own thread. Only acknowledged entries count as
+/// sent, so a broken connection loses nothing.
 ///
-/// Heartbeats use a second thread and connection, so that the leader stays in office while entries
-/// wait for the follower's disk.
+/// While the follower keeps up, small requests go through the [Pipeline], and this thread only
+/// receives. Otherwise it sends one request at a time itself.
 final class Appender extends LogAppenderBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
@@ -54,15 +52,15 @@ final class Appender extends LogAppenderBase {
     private final ReadLeases leases;
     private final MemberId member;
     private final MemberConnection entries;
-    private final MemberConnection heartbeats;
+    private final MemberConnection beats;
     private final MemberConnection installs;
     private final AtomicLong calls = new AtomicLong();
+    private final AppendChannel channel;
+    private final Pipeline pipeline;
+    private final Heartbeats heartbeats;
 
     /// The sending thread, which is woken for new entries and commits.
     private volatile @Nullable Thread sender;
-
-    /// The heartbeat thread, which is woken when a heartbeat is needed at once.
-    private volatile @Nullable Thread heartbeatThread;
 
     /// Whether a joining member reports that its checkpoint fetches keep failing. Written by the
     /// sending thread.
@@ -80,11 +78,9 @@ final class Appender extends LogAppenderBase {
         NOTHING
     }
 
-    /// When an unsent commit index began to wait. Sending thread only, as are the next four fields.
+    /// When an unsent commit index began to wait. Sending thread only, as are the next three
+    /// fields.
     private long heldSinceNanos = NOT_HELD;
-
-    /// The last commit index for which a heartbeat was triggered.
-    private long announced = NO_INDEX;
 
     /// How many requests in a row the follower did not accept.
     private long refusals;
@@ -105,8 +101,11 @@ final class Appender extends LogAppenderBase {
         leases = hooks.leases();
         member = RatisTypes.memberId(follower.getId());
         entries = connection(WireFormat.Kind.ENTRIES, encryption);
-        heartbeats = connection(WireFormat.Kind.HEARTBEAT, encryption);
+        beats = connection(WireFormat.Kind.HEARTBEAT, encryption);
         installs = connection(WireFormat.Kind.INSTALL, encryption);
+        channel = new AppendChannel(entries, follower, leases);
+        pipeline = new Pipeline(this, channel, calls::getAndIncrement);
+        heartbeats = new Heartbeats(this, new AppendChannel(beats, follower, leases));
     }
 
     private MemberConnection connection(WireFormat.Kind kind, PeerEncryption encryption) {
@@ -124,11 +123,13 @@ final class Appender extends LogAppenderBase {
             getFollower().updateLastRpcResponseTime();
         }
         hooks.replicating(getFollower());
-        heartbeatThread =
-                Thread.ofPlatform().name("raft-heartbeat").daemon().start(this::sendHeartbeats);
+        heartbeats.start();
         while (isRunning()) {
             getLeaderState().checkHealth(getFollower());
             long pause = step();
+            if (channel.unansweredRequests() > 0) {
+                continue;
+            }
             if (isSpare && !isCommitAwaited()) {
                 // The commit index has then been held long enough too.
                 heldSinceNanos = System.nanoTime();
@@ -163,10 +164,11 @@ final class Appender extends LogAppenderBase {
         return isReading || hooks.isCommitAwaited();
     }
 
-    /// Wakes the sending thread. Unlike Ratis' own signal, an unpark is not lost if the thread is
-    /// not yet asleep.
+    /// Is called for new entries and commits. Unlike Ratis' own signal, an unpark is not lost if
+    /// the thread is not yet asleep.
     @Override
     public void notifyLogAppender() {
+        pipeline.sendNews(isCommitAwaited());
         if (shouldWake()) {
             LockSupport.unpark(sender);
         }
@@ -175,20 +177,26 @@ final class Appender extends LogAppenderBase {
     @Override
     public void triggerHeartbeat() {
         super.triggerHeartbeat();
-        LockSupport.unpark(heartbeatThread);
+        heartbeats.wake();
     }
 
-    /// Sends what is due, and returns how many milliseconds the thread may sleep unless it is
-    /// woken.
+    /// Receives a response or sends what is due, and returns how many milliseconds the thread may
+    /// sleep unless it is woken.
     private long step() throws InterruptedException {
         try {
+            pipeline.sendNews(isCommitAwaited());
+            if (channel.unansweredRequests() > 0) {
+                receiveNext();
+                isSilent = false;
+                return 0;
+            }
             if (isAskedToInstall()) {
                 Thread.sleep(INSTALL_MILLIS);
                 return 0;
             }
             var follower = getFollower();
             if (hasAppendEntries()) {
-                send(nextEntries());
+                sendAlone(true);
                 return 0;
             } else if (follower.getMatchIndex() + 1 < follower.getNextIndex()) {
                 // The follower refused entries as already committed before it had acknowledged
@@ -197,16 +205,14 @@ final class Appender extends LogAppenderBase {
                 follower.setNextIndex(Math.max(follower.getMatchIndex() + 1, last));
             } else if (follower.getMatchIndex() <= follower.getCommitIndex()) {
                 heldSinceNanos = NOT_HELD;
-            } else if (isCommitAwaited()) {
-                announceCommit();
-            } else if (!isDue()) {
-                isSilent = false;
+            } else if (!isCommitAwaited() && !isDue()) {
                 return HOLD_MILLIS;
             } else if (getRaftLog().getLastCommittedIndex() > follower.getCommitIndex()) {
-                send(newAppendEntriesRequest(calls.getAndIncrement(), true));
+                sendAlone(false);
             }
-            isSilent = false;
         } catch (IOException | RuntimeException e) {
+            pipeline.close();
+            channel.reset();
             // This thread must not die: Ratis would start a new one, whose progress counts for no
             // majority until the next term (LeaderStateImpl.restart).
             if (!isSilent && isRunning()) {
@@ -283,17 +289,6 @@ final class Appender extends LogAppenderBase {
         return entries;
     }
 
-    /// Has a heartbeat carry a new commit index at once. On this thread's connection it would keep
-    /// the next entry waiting for a round trip.
-    private void announceCommit() {
-        var follower = getFollower();
-        long index = Math.min(getRaftLog().getLastCommittedIndex(), follower.getMatchIndex());
-        if (index > Math.max(announced, follower.getCommitIndex())) {
-            announced = index;
-            triggerHeartbeat();
-        }
-    }
-
     private boolean isDue() {
         long now = System.nanoTime();
         if (heldSinceNanos == NOT_HELD) {
@@ -303,16 +298,41 @@ final class Appender extends LogAppenderBase {
         return now - heldSinceNanos >= TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS);
     }
 
-    /// @param request null if the log could not supply the entries
-    private void send(@Nullable AppendEntriesRequestProto request)
-            throws IOException, InterruptedException {
-        if (request != null && isTaken(request, ask(entries, request))) {
-            refusals = 0;
-            heldSinceNanos = NOT_HELD;
+    /// Sends the next entries or the commit index, unless the pipeline has just sent something.
+    private void sendAlone(boolean withEntries) throws IOException, InterruptedException {
+        if (!pipeline.closeIfIdle()) {
             return;
         }
-        // A follower with conflicting entries backs up one entry at a time. It has few of them: no
-        // more than GroupCommit keeps in flight.
+        var request =
+                withEntries
+                        ? nextEntries()
+                        : newAppendEntriesRequest(calls.getAndIncrement(), true);
+        if (request == null) {
+            backOff();
+        } else {
+            send(channel, request);
+        }
+    }
+
+    private void receiveNext() throws IOException, InterruptedException {
+        var exchange = receive(channel);
+        if (!isTaken(exchange.request(), exchange.reply())) {
+            pipeline.close();
+            backOff();
+            return;
+        }
+        refusals = 0;
+        heldSinceNanos = NOT_HELD;
+        if (isSpare && !isCommitAwaited()) {
+            pipeline.close();
+        } else {
+            pipeline.open();
+        }
+    }
+
+    /// A follower with conflicting entries backs up one entry at a time. It has few of them: no
+    /// more than GroupCommit keeps in flight.
+    private void backOff() throws InterruptedException {
         refusals++;
         Thread.sleep(Math.min(refusals - 1, RETRY_MILLIS_MAX));
     }
@@ -368,36 +388,22 @@ final class Appender extends LogAppenderBase {
                         members.getCurrentPeers().size());
     }
 
-    /// Sends a request and records the follower's progress. Both threads use this.
-    private AppendEntriesReplyProto ask(MemberConnection over, AppendEntriesRequestProto request)
-            throws IOException {
-        var follower = getFollower();
-        var sendTime = Timestamp.currentTime();
-        follower.updateLastRpcSendTime(request.getEntriesCount() == 0);
-        var answer = askWithLease(over, request);
-        follower.updateLastRespondedAppendEntriesSendTime(sendTime);
-        recordResponse();
-        getLeaderState().onFollowerCommitIndex(follower, answer.getFollowerCommit());
-        getLeaderState().onAppendEntriesReply(this, answer);
-        return answer;
+    /// Sends a request on a channel that has no unanswered one.
+    void send(AppendChannel over, AppendEntriesRequestProto request) throws IOException {
+        // A failed attempt counts too, or the next heartbeat would be due at once.
+        getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
+        over.connect();
+        over.send(request, getRaftLog().getLastCommittedIndex());
     }
 
-    private AppendEntriesReplyProto askWithLease(
-            MemberConnection over, AppendEntriesRequestProto request) throws IOException {
-        int count = request.getEntriesCount();
-        long last = count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
-        long index = Math.max(last, getRaftLog().getLastCommittedIndex());
-        var sent = leases.offer(request.getLeaderTerm(), member, index, count == 0);
-        var reply =
-                over.ask(LeaseFields.with(request, sent.offer()), AppendEntriesReplyProto.parser());
-        var answer = LeaseFields.of(reply);
-        var result = reply.getResult();
-        if (answer != null && result != AppendResult.NOT_LEADER && reply.getTerm() == sent.term()) {
-            long stored = result == AppendResult.SUCCESS ? last : NO_INDEX;
-            leases.answered(sent, answer, Math.max(stored, getFollower().getMatchIndex()));
-            isReading = leases.isReading(member);
-        }
-        return reply;
+    /// Waits for a response, and records the follower's progress. Both threads use this.
+    AppendChannel.Exchange receive(AppendChannel over) throws IOException {
+        var exchange = over.receive();
+        isReading = leases.isReading(member);
+        recordResponse();
+        getLeaderState().onFollowerCommitIndex(getFollower(), exchange.reply().getFollowerCommit());
+        getLeaderState().onAppendEntriesReply(this, exchange.reply());
+        return exchange;
     }
 
     // --- heartbeats
@@ -409,30 +415,18 @@ final class Appender extends LogAppenderBase {
         return POLL_MILLIS;
     }
 
-    private void sendHeartbeats() {
-        while (isRunning()) {
-            entries.disconnectIfStuck();
-            long quiet = getFollower().getLastRpcSendTime().elapsedTimeMs();
-            long wait =
-                    Math.min(super.getHeartbeatWaitTimeMs(), leases.renewalMillis(member) - quiet);
-            if (wait > 0) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(wait, POLL_MILLIS)));
-                continue;
-            }
-            resetHeartbeatTrigger();
-            try {
-                // A heartbeat also carries the commit index to a member that has restarted.
-                var answer =
-                        ask(heartbeats, newAppendEntriesRequest(calls.getAndIncrement(), true));
-                if (answer.getResult() == AppendResult.NOT_LEADER) {
-                    onFollowerTerm(answer.getTerm());
-                }
-            } catch (IOException | RuntimeException e) {
-                // This also happens when this member loses leadership meanwhile.
-                LOG.debug("no heartbeat to {}", getFollowerId(), e);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS_MAX));
-            }
-        }
+    long millisToHeartbeat() {
+        long quiet = getFollower().getLastRpcSendTime().elapsedTimeMs();
+        return Math.min(super.getHeartbeatWaitTimeMs(), leases.renewalMillis(member) - quiet);
+    }
+
+    AppendEntriesRequestProto nextHeartbeat() throws IOException {
+        resetHeartbeatTrigger();
+        return newAppendEntriesRequest(calls.getAndIncrement(), true);
+    }
+
+    void disconnectIfStuck() {
+        entries.disconnectIfStuck();
     }
 
     // --- a follower that needs a checkpoint
@@ -499,7 +493,7 @@ final class Appender extends LogAppenderBase {
     public CompletableFuture<LifeCycle.State> stopAsync() {
         var stopped = super.stopAsync();
         entries.close();
-        heartbeats.close();
+        beats.close();
         installs.close();
         spares.remove(getFollowerId());
         return stopped;

@@ -53,6 +53,7 @@ final class GroupGuard implements PeerRequests {
     private final DeadLeaderDetector dead;
     private final Backlog backlog;
     private final ReplicaRole role;
+    private final AppendCompletions completions;
     private final AppendOrder appends = new AppendOrder(this::appendInOrder);
 
     /// Held while an install request is handled.
@@ -71,6 +72,7 @@ final class GroupGuard implements PeerRequests {
         this.division = division;
         this.hooks = hooks;
         this.role = new ReplicaRole(division);
+        this.completions = AppendCompletions.install(division);
         this.backlog =
                 new Backlog(
                         division.getInfo()::getLastAppliedIndex,
@@ -87,7 +89,9 @@ final class GroupGuard implements PeerRequests {
         if (request.getEntriesCount() > 0 || isNew(request.getLeaderTerm())) {
             hooks.makeRoom();
         }
-        return appends.append(request);
+        return request.getEntriesCount() == 0
+                ? completions.heartbeat(() -> appends.append(request))
+                : completions.entries(() -> appends.append(request));
     }
 
     private boolean isNew(long term) {

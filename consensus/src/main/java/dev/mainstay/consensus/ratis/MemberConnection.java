@@ -18,8 +18,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to another member for one kind of request. One thread sends a request and waits for
-/// the response. After a failure, the next request reconnects to the member's current address.
+/// A connection to another member for one kind of request. One thread at a time may send, while
+/// another receives. Any failure closes the socket, and the next connection goes to the member's
+/// current address.
 final class MemberConnection implements Closeable {
 
     private static final int CONNECT_MILLIS_MAX = 1_000;
@@ -38,12 +39,14 @@ final class MemberConnection implements Closeable {
     /// Any thread may close the socket to abort a request.
     private final AtomicReference<@Nullable Socket> socket = new AtomicReference<>();
 
-    /// The streams of the socket. Requesting thread only.
-    private PeerEncryption.@Nullable Streams line;
+    private record Line(DataInputStream in, OutputStream out) {}
+
+    /// The streams of the last socket. Written by the thread that connects.
+    private volatile @Nullable Line line;
 
     private volatile boolean isClosed;
 
-    /// When the current write last made progress. Written by the requesting thread.
+    /// When the current write last made progress. Written by the sending thread.
     private volatile long writingSinceNanos = NOT_WRITING;
 
     /// @param address `host:port`, looked up for each connection
@@ -63,15 +66,39 @@ final class MemberConnection implements Closeable {
     /// @throws IOException if the peer refuses the request, or if no response arrives and the
     ///   request's effect is unknown
     <A> A ask(MessageLite request, Parser<A> answers) throws IOException {
+        connectIfNeeded();
+        send(request);
+        return receive(answers);
+    }
+
+    void connectIfNeeded() throws IOException {
+        if (line != null && socket.get() != null) {
+            return;
+        }
         try {
-            var open = line;
-            if (open == null || socket.get() == null) {
-                open = connect();
-                line = open;
-            }
-            write(open.out(), WireFormat.request(request));
-            // Each response is read completely, so discarding this buffer loses nothing.
-            var in = new DataInputStream(new BufferedInputStream(open.in(), 512));
+            var open = connect();
+            line = new Line(new DataInputStream(new BufferedInputStream(open.in())), open.out());
+        } catch (IOException | RuntimeException e) {
+            disconnect();
+            throw e;
+        }
+    }
+
+    void send(MessageLite request) throws IOException {
+        try {
+            write(line().out, WireFormat.request(request));
+        } catch (IOException | RuntimeException e) {
+            disconnect();
+            throw e;
+        } finally {
+            writingSinceNanos = NOT_WRITING;
+        }
+    }
+
+    /// Waits for the next response.
+    <A> A receive(Parser<A> answers) throws IOException {
+        try {
+            var in = line().in;
             var answer = WireFormat.answer(in);
             while (answer == null) {
                 answer = WireFormat.answer(in);
@@ -81,9 +108,15 @@ final class MemberConnection implements Closeable {
             // Also close after a refusal, since another member may have taken over the address.
             disconnect();
             throw e instanceof EOFException ? new IOException("it has hung up", e) : e;
-        } finally {
-            writingSinceNanos = NOT_WRITING;
         }
+    }
+
+    private Line line() throws IOException {
+        var open = line;
+        if (open == null) {
+            throw new IOException("not connected");
+        }
+        return open;
     }
 
     private void write(OutputStream out, byte[] frame) throws IOException {
@@ -92,7 +125,6 @@ final class MemberConnection implements Closeable {
             writingSinceNanos = now == NOT_WRITING ? 1 : now;
             out.write(frame, at, Math.min(PIECE_BYTES, frame.length - at));
         }
-        writingSinceNanos = NOT_WRITING;
     }
 
     /// Closes the socket if a write is stuck. Another thread calls this periodically, because
@@ -139,7 +171,7 @@ final class MemberConnection implements Closeable {
         return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
     }
 
-    private void disconnect() {
+    void disconnect() {
         var open = socket.getAndSet(null);
         if (open != null) {
             try {

@@ -25,8 +25,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.Timestamp;
@@ -75,6 +77,7 @@ final class MemberEvents
     private final ConcurrentMap<MemberId, Follower> followers = new ConcurrentHashMap<>();
     private final ConcurrentMap<MemberId, ReplicationThread> replicationThreads =
             new ConcurrentHashMap<>();
+    private final ConcurrentMap<RaftPeerId, Thread> appenders = new ConcurrentHashMap<>();
     private final AtomicLong electionsWon = new AtomicLong();
     private final ExecutorService listenerThread =
             Executors.newSingleThreadExecutor(
@@ -234,6 +237,7 @@ final class MemberEvents
     public void replicating(FollowerInfo follower) {
         appending(follower);
         replicationThreads.put(RatisTypes.memberId(follower.getId()), ReplicationThread.here());
+        appenders.put(follower.getId(), Thread.currentThread());
     }
 
     /// Returns the thread that replicates, or last replicated, to `member`.
@@ -286,7 +290,11 @@ final class MemberEvents
 
     /// See [dev.mainstay.consensus.ReplicatedLog#commitAwaited].
     void commitAwaited() {
+        boolean wasAwaited = isCommitAwaited();
         commitAwaitedUntil = Deadline.in(COMMIT_AWAITED);
+        if (!wasAwaited) {
+            appenders.values().forEach(LockSupport::unpark);
+        }
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A connection begins with a greeting: `RAFT`, the version (1), the kind of all its requests, and
 /// the recipient's member id, preceded by an 8-bit length. Nothing more is read from a port
-/// scanner. Requests follow one at a time, each after the previous response. A request is a 32-bit
+/// scanner. Requests follow, and are answered one by one in their order. A request is a 32-bit
 /// length and one of Ratis' messages. A response has one more byte in front: 0 for a message, 1 for
 /// an error text, 2 for an empty "still working" keepalive.
 ///

@@ -1,8 +1,13 @@
 package dev.mainstay.consensus.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.mainstay.support.Await;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +50,37 @@ class LostAnswerTest {
 
             Await.until("committed", () -> leader.machine().has("x"));
         }
+    }
+
+    @Test
+    void anEntryIsSentBeforeTheLastIsAnswered_andBothOutliveTheConnection() throws Exception {
+        try (var group = LocalGroup.started(root, 3)) {
+            var leader = group.awaitLeader();
+            var followers = group.followersOf(leader);
+            followers.getFirst().stop();
+            var follower = followers.getLast();
+            leader.commit("before");
+            Await.until("there before", () -> follower.machine().has("before"));
+            var held = group.firewall().held();
+            group.firewall().cut(follower.id(), leader.id());
+
+            var _ = leader.propose("first");
+            Await.until("its answer is held back", () -> !held.isEmpty());
+            var _ = leader.propose("second");
+
+            Await.until("the second has arrived", () -> unreadBytes(held) > 0);
+            assertThat(leader.machine().has("first")).isFalse();
+            group.firewall().heal();
+            Await.until("both are applied", () -> follower.machine().count() == 3);
+        }
+    }
+
+    private static int unreadBytes(Set<Socket> connections) throws IOException {
+        int bytes = 0;
+        for (var connection : connections) {
+            bytes += connection.getInputStream().available();
+        }
+        return bytes;
     }
 
     /// A follower refuses an entry that it has already committed.

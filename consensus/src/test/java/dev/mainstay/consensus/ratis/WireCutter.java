@@ -75,6 +75,7 @@ final class WireCutter implements RaftPort.NetworkFaults {
             over.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
         } else {
             var healed = new CountDownLatch(1);
+            firewall.held().add(over);
             firewall.whenHealed(healed::countDown);
             healed.await();
         }
