@@ -63,6 +63,8 @@ class FormatThreeTest implements RecoveryProgress {
         checkWhole(false, "1");
         try (var _ = Node.start(node.config())) {
             awaitRebuiltIndexes();
+            // The rebuild has waited for format 4, which would allow leases.
+            node.awaitSql("show ha.read_leases", "off");
             try (var connection = connect("postgres")) {
                 checkRenamedLabels(connection);
             }
