@@ -130,6 +130,8 @@ public final class ConcurrentIndexes {
                     steps.run((ddl, table, copy) -> swap(ddl, table, copy, index.oid()));
                 }
                 steps.drop();
+            } else if (indexes.size() == 1 && index.holdsRows()) {
+                steps.awaitUsers(oid, index.oid());
             }
         }
         phases.run(() -> context.get().transaction().tables().releaseSessionLocks());

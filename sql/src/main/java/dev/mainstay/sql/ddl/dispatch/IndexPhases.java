@@ -228,6 +228,15 @@ final class IndexPhases {
         run((ddl, _, _) -> new ObjectRemoval(ddl).dropUnusedIndex(indexOid));
     }
 
+    /// Only waits for the transactions that a rebuild waits for, since the index needs none.
+    
+    void awaitUsers(int table, int index) {
+        tableOid = table;
+        indexOid = index;
+        await(TableLockMode.AWAIT_WRITERS, "waiting for writers before build");
+        await(TableLockMode.AWAIT_ALL, "waiting for readers before marking dead");
+    }
+
     private void await(int mode, String phase) {
         phases.run(() -> {
             var now = context.get();
