@@ -70,6 +70,8 @@ class RoutedScriptsTest {
     @ValueSource(
             strings = {
                 "scripts/dml/merge.txt",
+                "scripts/dml/effects-once.txt",
+                "isolation/predicted-locks.txt",
                 "isolation/foreign-keys.txt",
                 "isolation/order-of-row-locks.txt"
             })

@@ -26,9 +26,7 @@ final class GatewayLockSupport implements LeaderLink.LocalStore, RemoteSessionSe
 
     @Override
     public void awaitRevision(long revision) {
-        if (revision() < revision) {
-            waits.awaitRevision(revision);
-        }
+        waits.awaitRevision(revision);
     }
 
     @Override

@@ -50,9 +50,15 @@ final class GatewayWaits {
     }
 
     void awaitRevision(long revision) {
-        if (!Deadline.in(timeout)
-                .awaitRoundTrip(() -> gateway.store().position().revision() >= revision)) {
-            throw unavailable("this node lags behind its leader");
+        var deadline = deadline();
+        for (var at = gateway.store().position();
+                at.revision() < revision;
+                at = gateway.store().position()) {
+            if (deadline.hasPassed()) {
+                throw unavailable("this node lags behind its leader");
+            }
+            long next = at.index() + 1;
+            awaitReady(ready -> gateway.whenAtIndex(next, deadline, ready));
         }
     }
 

@@ -96,7 +96,8 @@ final class LinkProtocol {
         CACHE('C'),
         /// Returns the cached locks of a table, and names the owners that use them.
         RETURN('R'),
-        /// Like OPEN, with an id under which the owner may commit without GUARD.
+        /// Like OPEN, with an id under which the owner may commit without GUARD, and perhaps one
+        /// for COMMIT_UNDER.
         OPEN_WRITER('W'),
         /// Like RELEASE, once a commit is applied. There is no response if the commit fails.
         RELEASE_COMMITTED('F'),

@@ -7,6 +7,8 @@ import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,8 +42,8 @@ final class ProxyLockOwner {
     /// Completes when the latest request of [#inTurn] has ended. Belongs to the stream's thread.
     private CompletableFuture<Boolean> lastQueued = CompletableFuture.completedFuture(true);
 
-    /// The id under which the owner may commit without further notice. Guarded by `this`.
-    private @Nullable TxnId commitId;
+    /// The ids under which the owner may commit without further notice. Guarded by `this`.
+    private final List<TxnId> commitIds = new ArrayList<>(1);
 
     /// Ends the wait for the owner's commit. Volatile: the release may come from another thread.
     private volatile Runnable stopWatching = () -> {};
@@ -57,7 +59,7 @@ final class ProxyLockOwner {
 
     /// Guards an id, at the latest with the next request for a lock.
     synchronized void expectCommit(TxnId id) {
-        commitId = id;
+        commitIds.add(id);
     }
 
     /// Notes how to end the wait for the owner's commit, and ends an earlier wait.
@@ -80,10 +82,8 @@ final class ProxyLockOwner {
             throw new LostException();
         }
         var current = create(() -> locks.openForeign(term, session));
-        if (commitId != null) {
-            current.commitUnder(commitId);
-            commitId = null;
-        }
+        commitIds.forEach(current::commitUnder);
+        commitIds.clear();
         return current;
     }
 

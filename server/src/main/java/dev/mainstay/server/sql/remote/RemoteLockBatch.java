@@ -17,7 +17,9 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
 
     /// Whether serving the batch may block, and so needs a thread of its own.
     boolean mayBlock() {
-        return !batch.draws().isEmpty() || batch.skipUntil() > 0;
+        return !batch.draws().isEmpty()
+                || batch.skipUntil() > 0
+                || batch.requests().stream().anyMatch(LockBatch::isProbe);
     }
 
     /// Serves the batch, and passes the reply on, now or later and on any thread.

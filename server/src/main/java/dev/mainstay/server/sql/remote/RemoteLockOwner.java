@@ -110,20 +110,23 @@ final class RemoteLockOwner implements LockOwner {
         return out.varint(number).int64(stream.term()).int64(session);
     }
 
+    private void describeWriter(ByteSink out) {
+        describe(out).int64(commitId);
+        if (sentId != null) {
+            out.int64(sentId.high()).int64(sentId.low());
+        }
+    }
+
     /// Tells the leader what it must know before a request for a lock. An owner that locks a row
     /// will probably commit, and names an id now to save the round trip of [#guard].
     private void prepare(boolean isForRow) {
         if (isForRow && combinesRequests && commitId == 0) {
             commitId = store.tryNewId();
             if (commitId != 0) {
+                sentId = expectedId;
                 synchronized (stream.cache) {
-                    stream.sendOneWay(Op.OPEN_WRITER, out -> describe(out).int64(commitId));
+                    stream.sendOneWay(Op.OPEN_WRITER, this::describeWriter);
                     isOpen = true;
-                }
-                if (expectedId != null) {
-                    var id = expectedId;
-                    sendOneWay(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
-                    sentId = id;
                 }
             }
         }

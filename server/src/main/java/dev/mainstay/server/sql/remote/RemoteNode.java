@@ -13,16 +13,23 @@ import dev.mainstay.statemachine.mvcc.Key;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The server side of another node's [LinkStream]. One thread handles the requests in order, so a
-/// released lock is free for the next request. Requests that may block run on threads of their own.
+/// The server side of another node's [LinkStream]. It handles the requests in order, so a released
+/// lock is free for the next request. The event loop handles the usual requests itself, unless an
+/// earlier one is still with the stream's thread. Requests that may wait run on threads of their
+/// own.
 final class RemoteNode implements StreamObserver<byte[]> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteNode.class);
@@ -35,12 +42,31 @@ final class RemoteNode implements StreamObserver<byte[]> {
     /// so that a pause of this process counts as one second at most.
     private static final int LEASE_SECONDS = 5;
 
+    /// The requests that never wait, as long as the lock table is small.
+    private static final Set<Op> PROMPT =
+            EnumSet.of(
+                    Op.READ_INDEX,
+                    Op.OPEN,
+                    Op.OPEN_WRITER,
+                    Op.TAKE_EXACT,
+                    Op.TAKE_BATCH,
+                    Op.RELEASE_COMMITTED);
+
     private final long group;
     private final Service service;
     private final ServerCallStreamObserver<byte[]> stream;
     private final OutgoingMessages responses;
     private final Executor eventLoop;
     private final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
+
+    /// The messages that the stream's thread has not finished.
+    private final AtomicInteger unhandled = new AtomicInteger();
+
+    /// Held by the event loop while it handles a request, and for good once the locks are revoked.
+    private final Semaphore serving = new Semaphore(1);
+
+    /// Whether the event loop has handled a request since the stream's thread last looked.
+    private final AtomicBoolean wasHeard = new AtomicBoolean();
 
     private final RemoteNodeLocks locks;
 
@@ -68,17 +94,50 @@ final class RemoteNode implements StreamObserver<byte[]> {
 
     @Override
     public void onNext(byte[] message) {
+        if (unhandled.get() > 0 || !isPrompt(message) || !serving.tryAcquire()) {
+            enqueue(message);
+            return;
+        }
+        try {
+            wasHeard.set(true);
+            read(new ByteSource(message));
+        } catch (RuntimeException e) {
+            refuse(e);
+            enqueue(END);
+        } finally {
+            serving.release();
+        }
+    }
+
+    private boolean isPrompt(byte[] message) {
+        try {
+            var in = new ByteSource(message);
+            var _ = in.varint();
+            return PROMPT.contains(Op.of(in.int8())) && service.locks().isPrompt();
+        } catch (RuntimeException _) {
+            // The stream's thread reports it.
+            return false;
+        }
+    }
+
+    private void enqueue(byte[] message) {
+        unhandled.incrementAndGet();
         messages.add(message);
+    }
+
+    private void refuse(RuntimeException cause) {
+        LOG.warn("another node asked for something that is not understood here", cause);
+        eventLoop.execute(() -> end(Status.INVALID_ARGUMENT));
     }
 
     @Override
     public void onError(Throwable t) {
-        messages.add(END);
+        enqueue(END);
     }
 
     @Override
     public void onCompleted() {
-        messages.add(END);
+        enqueue(END);
         end(Status.OK);
     }
 
@@ -98,13 +157,14 @@ final class RemoteNode implements StreamObserver<byte[]> {
         try {
             for (var next = next(); next.length > 0; next = next()) {
                 read(new ByteSource(next));
+                unhandled.decrementAndGet();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.warn("another node asked for something that is not understood here", e);
-            eventLoop.execute(() -> end(Status.INVALID_ARGUMENT));
+            refuse(e);
         }
+        serving.acquireUninterruptibly();
         views.closeAll();
         locks.revoke();
     }
@@ -115,6 +175,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
             if (next != null) {
                 return next;
             }
+            silent = wasHeard.getAndSet(false) ? -1 : silent;
         }
         LOG.warn(
                 "another node has been silent for {} s: its sessions lose their locks",
@@ -178,7 +239,14 @@ final class RemoteNode implements StreamObserver<byte[]> {
                     CANCEL,
                     RESUME,
                     RELEASE ->
-                    respond(number, () -> locks.serve(op, in, work -> later(number, work)));
+                    respond(
+                            number,
+                            () ->
+                                    locks.serve(
+                                            op,
+                                            in,
+                                            work -> later(number, work),
+                                            work -> respond(number, work)));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
 import dev.mainstay.server.sql.remote.RemoteSessionService.Service;
+import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.owner.CachedLocks;
 import dev.mainstay.sql.txn.owner.LeaderLocks;
@@ -15,11 +16,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the lock requests of one other node, and keeps its lock owners. Runs on the thread of
-/// its [RemoteNode].
+/// Handles the lock requests of one other node, and keeps its lock owners. Its [RemoteNode] passes
+/// it one request at a time.
 final class RemoteNodeLocks {
     private static final byte[] DONE = {1};
 
@@ -90,10 +92,21 @@ final class RemoteNodeLocks {
 
     /// Handles one request. Returns the response at once where it can, so that this thread decides
     /// the order; otherwise passes the work to `threads` and returns [RemoteNode#DEFERRED].
-    byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> threads) {
+    ///
+    /// @param here runs deferred work on the calling thread
+    byte[] serve(
+            Op op,
+            ByteSource in,
+            Consumer<Supplier<byte[]>> threads,
+            Consumer<Supplier<byte[]>> here) {
         long name = in.varint();
         if (cache != null && AFTER_COMMIT.contains(op) && !proxies.containsKey(name)) {
             return DONE;
+        }
+        if (op == Op.RELEASE_COMMITTED) {
+            // The apply thread releases the locks itself if it can, because the next writer waits.
+            return releaseWhenCommitted(
+                    name, in, work -> (service.locks().isPrompt() ? here : threads).accept(work));
         }
         return serve(op, name, in, threads);
     }
@@ -106,10 +119,9 @@ final class RemoteNodeLocks {
             case OPEN_WRITER -> {
                 owner.describe(in.int64(), (int) in.int64());
                 owner.expectCommit(new TxnId(0, in.int64()));
-            }
-            case RELEASE_COMMITTED -> {
-                watchCommit(owner, in, () -> threads.accept(() -> release(name, owner, true)));
-                return RemoteNode.DEFERRED;
+                if (in.remaining() > 0) {
+                    owner.expectCommit(new TxnId(in.int64(), in.int64()));
+                }
             }
             case TAKE, TAKE_EXACT -> {
                 return take(owner, op == Op.TAKE_EXACT, in, later);
@@ -141,6 +153,7 @@ final class RemoteNodeLocks {
             case RESUME -> owner.resume();
             case RELEASE -> release(name, owner, false);
             case HELLO,
+                    RELEASE_COMMITTED,
                     LEASE,
                     CACHE,
                     RETURN,
@@ -152,14 +165,18 @@ final class RemoteNodeLocks {
                     VIEW,
                     BLOCKERS,
                     RECOVER ->
-                    throw new IllegalArgumentException("not about a lock owner: " + op);
+                    throw new IllegalArgumentException("not served here: " + op);
         }
         return DONE;
     }
 
-    private void watchCommit(ProxyLockOwner owner, ByteSource in, Runnable committed) {
+    private byte[] releaseWhenCommitted(
+            long name, ByteSource in, Consumer<Supplier<byte[]>> runner) {
+        var owner = proxy(name);
         var id = new TxnId(in.int64(), in.int64());
+        Runnable committed = () -> runner.accept(() -> release(name, owner, true));
         owner.setCommitWatch(service.log().whenCommitted(id, committed));
+        return RemoteNode.DEFERRED;
     }
 
     private byte[] release(long name, ProxyLockOwner owner, boolean isApplied) {
@@ -190,7 +207,7 @@ final class RemoteNodeLocks {
             return taken(true);
         }
         later.accept(
-                () -> taken(owner.request(real -> real.take(request, isWaiting, timeoutNanos))));
+                () -> taken(await(owner, real -> real.take(request, isWaiting, timeoutNanos))));
         return RemoteNode.DEFERRED;
     }
 
@@ -202,11 +219,19 @@ final class RemoteNodeLocks {
         var row = LinkProtocol.rowPosition(in);
         return () -> {
             var locked =
-                    owner.request(real -> real.takeFollowing(row, mode, isWaiting, timeoutNanos));
+                    await(owner, real -> real.takeFollowing(row, mode, isWaiting, timeoutNanos));
             return locked == null
                     ? taken(false)
                     : LinkProtocol.write(locked, new ByteSink(64).raw(taken(true))).toByteArray();
         };
+    }
+
+    /// Runs a request that may wait. The other node then needs the last holder's commit at once.
+    private <T extends @Nullable Object> T await(
+            ProxyLockOwner owner, Function<LockOwner, T> taking) {
+        var result = owner.request(taking);
+        service.commitAwaited().run();
+        return result;
     }
 
     /// Encodes the response, with a revision that contains the previous holder's writes.

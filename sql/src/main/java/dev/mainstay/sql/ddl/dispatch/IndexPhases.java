@@ -229,7 +229,7 @@ final class IndexPhases {
     }
 
     /// Only waits for the transactions that a rebuild waits for, since the index needs none.
-    
+
     void awaitUsers(int table, int index) {
         tableOid = table;
         indexOid = index;

@@ -49,6 +49,11 @@ public final class FollowingRequests {
         }
     }
 
+    /// Whether [#moveWaitersOf] would read nothing.
+    public boolean isEmpty() {
+        return rows.isEmpty();
+    }
+
     private record Blocked(Waiter waiter, RowPosition row) {}
 
     /// Moves the requests that wait for `holder` to the keys that it has given their rows. Call it

@@ -30,6 +30,9 @@ public final class LockTable {
     /// The most queue reorderings that are tried before a cycle counts as a deadlock.
     private static final int REORDERINGS_MAX = 64;
 
+    /// Fewer locks than one owner has when they spill.
+    private static final int SMALL_KEYS = 2_000;
+
     /// An estimate of the heap bytes of one lock.
     public static final long LOCK_BYTES = 400;
 
@@ -173,6 +176,19 @@ public final class LockTable {
         owner.held.add(queue);
         queue.add(owner, request.bit());
         history.add(queue.key, request.bit());
+    }
+
+    /// Returns whether the table is so small that no call reads a file or keeps others waiting.
+    /// Never waits.
+    public boolean isSmall() {
+        if (!monitor.tryLock()) {
+            return false;
+        }
+        try {
+            return queues.size() < SMALL_KEYS && spilled.owners().isEmpty();
+        } finally {
+            monitor.unlock();
+        }
     }
 
     public Waits waits() {

@@ -232,6 +232,11 @@ public final class LeaderLocks {
         return foreign.contains(id);
     }
 
+    /// Whether a thread that must not block may take free locks and release applied ones now.
+    public boolean isPrompt() {
+        return newest.number == store.term() && following.isEmpty() && table.isSmall();
+    }
+
     public LockTable.Waits waits() {
         return table.waits();
     }
