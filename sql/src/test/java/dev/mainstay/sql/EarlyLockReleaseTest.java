@@ -350,6 +350,9 @@ class EarlyLockReleaseTest {
                 "explain analyze update hot set n = n where id = 1",
                 "do 'begin raise notice ''%'', peek(); end'",
                 "fetch early",
+                "create table copy as select n from hot",
+                "analyze hot",
+                "set constraints all immediate",
                 "commit"
             })
     void whateverCouldShowTheValue_waits_andFailsWithThePredecessor(String statement) {
@@ -486,6 +489,33 @@ class EarlyLockReleaseTest {
 
         assertThat(next.ask("select 1")).startsWith("! 57014");
         assertThat(held).isNotDone();
+    }
+
+    @Test
+    void waitForAPredecessor_isCancelled_andASavepointKeepsTheDependency() {
+        var held = queueCommit(ADD_100);
+        next.ask("begin; " + ADD_1 + "; savepoint s");
+        var answer = next.askAndWait("select 1");
+        next.session.cancel();
+        assertThat(answer.join()).startsWith("! 57014");
+        assertThat(next.ask("rollback to s")).isEqualTo("ROLLBACK\n");
+        failCommit(SqlState.DISK_FULL);
+        held.join();
+
+        assertThat(next.ask("commit")).isEqualTo(LOST);
+        assertThat(value()).isEqualTo("0");
+    }
+
+    @Test
+    void rollback_doesNotWait_andLeavesTheRowToThePredecessor() {
+        var held = queueCommit(ADD_100);
+
+        assertThat(next.ask("begin; " + ADD_1 + "; rollback")).endsWith("UPDATE 1\nROLLBACK\n");
+        var answer = third.askAndWait("begin; " + ADD_1);
+        letCommit();
+        assertThat(held.join()).isEqualTo("COMMIT\n");
+        assertThat(answer.join()).endsWith("UPDATE 1\n");
+        assertThat(third.ask("commit; select n from hot where id = 1")).contains("\n101\n");
     }
 
     @Test
