@@ -19,6 +19,7 @@
   <!-- Where the journal goes may hang, as a disk does: nobody waits for it. A leader that did would
        stay in office without being able to commit. -->
   <appender name="journal" class="ch.qos.logback.classic.AsyncAppender">
+    <filter class="dev.mainstay.server.telemetry.MutedThreads"/>
     <queueSize>8192</queueSize>
     <discardingThreshold>0</discardingThreshold>
     <neverBlock>true</neverBlock>

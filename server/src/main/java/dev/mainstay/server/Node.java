@@ -40,6 +40,7 @@ import dev.mainstay.server.transport.NodeThreads;
 import dev.mainstay.server.trust.AuthorityReplication;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.server.trust.SharedRevocations;
+import dev.mainstay.server.warmup.IdleWarmup;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
@@ -85,6 +86,7 @@ public final class Node implements AutoCloseable {
     private final SqlServer.Dependencies sqlDependencies;
     private final SqlServer sql;
     private final Archiver archiver;
+    private final IdleWarmup warmup;
     private final @Nullable Tls tls;
     private final Authenticators authenticators;
     private final AuthorityReplication certificates;
@@ -120,6 +122,7 @@ public final class Node implements AutoCloseable {
         // The health checks open last, so that a node that is ready accepts every client.
         http = HttpPort.open(config, gateway, metrics, httpSecurity);
         http.serve(Console.PATH, new Console(config, sql.sessions(), sql.passwordLogin()));
+        warmup = createWarmup();
         startJobs();
         registerGauges();
     }
@@ -312,7 +315,19 @@ public final class Node implements AutoCloseable {
         }
     }
 
+    private IdleWarmup createWarmup() {
+        var statistics = sql.sessions().statistics();
+        // A leader's revision shows the writes of etcd's clients, and of those on other nodes.
+        return IdleWarmup.of(
+                () -> statistics.statements().count() + (leads() ? gateway.since() : 0),
+                statistics.commits()::count,
+                config.directory().resolve("warmup"));
+    }
+
     private void startJobs() {
+        if (config.warmsUp() && IdleWarmup.isUseful()) {
+            warmup.start();
+        }
         SqlThreads.execute("sql-warmup", () -> sql.warmUp(threads::isStopping));
         core.addJobs(jobs);
         jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));
@@ -355,6 +370,7 @@ public final class Node implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        warmup.close();
         archiver.close();
         sql.close();
         sqlDependencies.link().close();

@@ -166,7 +166,8 @@ public final class ConfigLoader {
                 security(),
                 archive(),
                 cluster(),
-                has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0);
+                has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0,
+                text("startup.warm_up").equals("true"));
     }
 
     private NodeConfig.Listen listen() throws BadConfig {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param listen where the ports are bound
 /// @param advertise how other machines reach this node
 /// @param group the group that the data directory must belong to; 0 for any
+/// @param warmsUp whether the node runs transactions of its own for the JVM to compile
 public record NodeConfig(
         String name,
         Path directory,
@@ -30,7 +31,8 @@ public record NodeConfig(
         Security security,
         ArchiveAccess archive,
         PeerSettings cluster,
-        long group) {
+        long group,
+        boolean warmsUp) {
 
     /// Returns whether any other machine could read and write all keys, without
     /// `security.insecure`.
@@ -61,7 +63,7 @@ public record NodeConfig(
                         security.areMembersEncrypted);
         return new NodeConfig(
                 name, directory, file, listen, advertise, raft, retention, limits, storage, http,
-                own, archive, cluster, group);
+                own, archive, cluster, group, warmsUp);
     }
 
     /// Returns the values that SHOW has for PostgreSQL's settings of the same meaning.

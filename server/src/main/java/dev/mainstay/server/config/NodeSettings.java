@@ -79,7 +79,13 @@ public final class NodeSettings {
                         new SettingType.Text("[0-9a-f]{16}", "16 hexadecimal digits"),
                         "any",
                         "Id of the cluster that the data must belong to. The node"
-                                + " refuses other data."));
+                                + " refuses other data."),
+                of(
+                        "startup.warm_up",
+                        SettingType.flag(),
+                        "true",
+                        "Lets a new process use idle processors to compile the code of SQL"
+                                + " transactions before clients need it."));
     }
 
     private static List<NodeSetting> addresses() {

@@ -46,6 +46,11 @@ public final class StoreDirectory {
         return directory;
     }
 
+    /// Returns the directory of a state that lives in memory. No file is created.
+    public static StoreDirectory unwritten(Path parent) {
+        return new StoreDirectory(parent, 0, 1);
+    }
+
     /// Opens the existing state, and deletes the directories that an earlier run left over.
     public static StoreDirectory open(Path parent) throws IOException {
         var lines = lines(parent);

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
@@ -143,6 +144,19 @@ public final class PgPort implements AutoCloseable {
         var opened = new PgPort(server, sessions, remoteCancel, auth);
         Thread.ofPlatform().name("sql-accept").daemon().start(opened::accept);
         return opened;
+    }
+
+    /// Returns a port that does not listen, and serves only the sockets that it [#adopt]s.
+    public static PgPort unbound(Sessions sessions) throws IOException {
+        return new PgPort(new ServerSocket(), sessions, (_, _, _) -> {}, AuthConfig.PLAIN);
+    }
+
+    /// Takes over a connected socket, and returns the work of its connection. The caller runs that
+    /// on one of the [SqlThreads].
+    public Runnable adopt(Socket socket) throws IOException {
+        var connection = new PgConnection(socket, this, sessions, budget);
+        connections.add(connection);
+        return connection;
     }
 
     public int port() {

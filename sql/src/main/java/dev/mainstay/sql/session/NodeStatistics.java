@@ -37,6 +37,10 @@ public final class NodeStatistics {
             observer = histogram;
         }
 
+        public long count() {
+            return count.sum();
+        }
+
         void add(long duration) {
             count.increment();
             nanos.add(duration);

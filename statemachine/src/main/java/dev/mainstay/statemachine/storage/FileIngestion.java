@@ -84,9 +84,12 @@ final class FileIngestion {
     }
 
     /// Ingests the rows as part of `batch`, which the caller writes next. Returns false and adds no
-    /// row if a memtable overlaps the rows.
+    /// row if a memtable overlaps the rows, or the store is in memory.
     boolean ingest(ColumnFamily family, SortedRows rows, RocksBatch batch)
             throws RocksDBException, IOException {
+        if (database.isInMemory()) {
+            return false;
+        }
         if (journalBytes > JOURNAL_BYTES_MAX) {
             flush.run();
             journal.clear();

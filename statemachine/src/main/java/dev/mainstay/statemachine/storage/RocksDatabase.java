@@ -79,7 +79,9 @@ final class RocksDatabase {
                 var rocks = RocksDB.openReadOnly(options.database, path, options.families, handles);
                 return new RocksDatabase(options, rocks, handles, onFreed);
             }
-            Files.createDirectories(directory);
+            if (!settings.isInMemory()) {
+                Files.createDirectories(directory);
+            }
             var rocks = RocksDB.open(options.database, path, options.families, handles);
             return new RocksDatabase(options, rocks, handles, onFreed);
         } catch (RocksDBException e) {
@@ -146,6 +148,10 @@ final class RocksDatabase {
     /// RocksDB's numbers of the families.
     PerFamily<Integer> ids() {
         return ids;
+    }
+
+    boolean isInMemory() {
+        return options.isInMemory;
     }
 
     Options fileOptions() {

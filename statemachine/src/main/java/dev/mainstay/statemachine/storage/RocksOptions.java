@@ -24,6 +24,7 @@ import org.rocksdb.RateLimiter;
 import org.rocksdb.RateLimiterMode;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksMemEnv;
 import org.rocksdb.SstFileManager;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
@@ -44,6 +45,7 @@ final class RocksOptions implements AutoCloseable {
     /// So many level-0 files that RocksDB never stops the apply thread for them.
     static final int FILES_BEFORE_STOP = 1_000;
 
+    final boolean isInMemory;
     final LRUCache cache;
     final SstFileManager files;
     final DBOptions database;
@@ -54,9 +56,11 @@ final class RocksOptions implements AutoCloseable {
 
     RocksOptions(RocksSettings settings) {
         RocksLibrary.load();
+        isInMemory = settings.isInMemory();
+        var env = isInMemory ? own(new RocksMemEnv(Env.getDefault())) : Env.getDefault();
         cache = own(new LRUCache(settings.cacheBytes(), 4, false, 0.5));
-        database = own(new DBOptions());
-        files = own(files());
+        database = own(new DBOptions()).setEnv(env);
+        files = own(files(env));
         var writeBuffers =
                 own(new WriteBufferManager(withJitter(settings.writeBufferBytes()), cache));
         setDatabase(settings, writeBuffers);
@@ -144,9 +148,9 @@ final class RocksOptions implements AutoCloseable {
 
     /// Creates the file manager that limits the space of compactions; see
     /// [RocksDatabase#setCompactionSpace].
-    private static SstFileManager files() {
+    private static SstFileManager files(Env env) {
         try {
-            var files = new SstFileManager(Env.getDefault());
+            var files = new SstFileManager(env);
             files.setCompactionBufferSize(FAR);
             return files;
         } catch (RocksDBException e) {

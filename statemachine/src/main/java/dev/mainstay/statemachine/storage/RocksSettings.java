@@ -9,18 +9,31 @@ package dev.mainstay.statemachine.storage;
 ///   log's fsync is not starved
 /// @param openFilesMax files that are kept open
 /// @param backgroundJobsMax concurrent flushes and compactions; two more run while compaction lags
+/// @param isInMemory whether the files are kept in memory, so that the directory is only a name.
+///   Such a store begins empty and takes no checkpoint
 public record RocksSettings(
         long cacheBytes,
         long writeBufferBytes,
         long writeRateMax,
         int openFilesMax,
-        int backgroundJobsMax) {
+        int backgroundJobsMax,
+        boolean isInMemory) {
 
     private static final long MB = 1 << 20;
 
     /// For a node with two cores and little memory.
     public static final RocksSettings DEFAULT =
             new RocksSettings(64 * MB, 32 * MB, 64 * MB, 512, 2);
+
+    /// Creates the settings of a store on disk.
+    public RocksSettings(
+            long cacheBytes,
+            long writeBufferBytes,
+            long writeRateMax,
+            int openFilesMax,
+            int backgroundJobsMax) {
+        this(cacheBytes, writeBufferBytes, writeRateMax, openFilesMax, backgroundJobsMax, false);
+    }
 
     public RocksSettings {
         if (writeBufferBytes < MB || cacheBytes < writeBufferBytes) {

@@ -1,12 +1,9 @@
 package dev.mainstay.server.cli.warmup;
 
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import dev.mainstay.server.warmup.client.TypicalTransactions;
+import dev.mainstay.server.warmup.client.WireClient;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The SQL load of the training run: a table, rows and queries, by the simple and the extended
@@ -14,24 +11,8 @@ import java.util.List;
 /// Errors are ignored.
 final class WarmupSql {
 
-    private static final int PROTOCOL = 3 << 16;
-    private static final int SECONDS_MAX = 20;
-
-    /// A driver's startup parameters: names and values in turn.
-    private static final List<String> STARTUP =
-            List.of(
-                    "user",
-                    "postgres",
-                    "database",
-                    "postgres",
-                    "client_encoding",
-                    "UTF8",
-                    "DateStyle",
-                    "ISO",
-                    "TimeZone",
-                    "Etc/UTC",
-                    "options",
-                    "-c ha.route=leader");
+    /// Enough for prepared statements to get their generic plans.
+    private static final int ROUNDS = 10;
 
     private static final List<String> STATEMENTS =
             List.of(
@@ -51,7 +32,8 @@ final class WarmupSql {
                             + " LEFT JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace"
                             + " WHERE c.relkind IN ('r', 'v') ORDER BY 1, 2",
                     "EXPLAIN SELECT * FROM warmup WHERE id = 1",
-                    "SHOW server_version");
+                    "SHOW server_version",
+                    "DROP TABLE warmup");
 
     /// Statements that run through a change of leader in one session.
     private static final List<String> SWITCHOVER =
@@ -66,76 +48,33 @@ final class WarmupSql {
                     "SELECT n FROM warmup",
                     "DROP TABLE warmup");
 
-    private final DataInputStream in;
-    private final DataOutputStream out;
-
-    private WarmupSql(Socket socket) throws IOException {
-        in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        out = new DataOutputStream(socket.getOutputStream());
-    }
+    private WarmupSql() {}
 
     static void run(String host, int port) throws IOException {
-        try (var socket = new Socket(host, port)) {
-            socket.setSoTimeout(SECONDS_MAX * 1_000);
-            var client = new WarmupSql(socket);
-            client.logIn();
-            client.runSimple(STATEMENTS);
-            for (int id = 0; id < 100; id++) {
-                client.runPrepared("SELECT * FROM warmup WHERE id = $1::int", Integer.toString(id));
+        try (var client = new WireClient(new Socket(host, port));
+                var other = new WireClient(new Socket(host, port))) {
+            runEach(client, STATEMENTS);
+            try {
+                var transactions = new TypicalTransactions(client, other);
+                for (int round = 0; round < ROUNDS; round++) {
+                    transactions.runRound();
+                }
+                transactions.dropTables();
+            } catch (WireClient.StatementFailure _) {
+                // The clients may be within transactions now. The cache merely lacks some classes.
+                return;
             }
-            client.runPrepared("INSERT INTO warmup (id, name) VALUES ($1, '')", "0");
-            client.runSimple(List.of("DROP TABLE warmup"));
-            client.runSimple(SWITCHOVER);
+            runEach(client, SWITCHOVER);
         }
     }
 
-    private void runSimple(List<String> statements) throws IOException {
+    private static void runEach(WireClient client, List<String> statements) throws IOException {
         for (var statement : statements) {
-            send('Q', statement, "");
-            awaitReady();
+            try {
+                client.query(statement);
+            } catch (WireClient.StatementFailure _) {
+                // The next statement loads its classes all the same.
+            }
         }
-    }
-
-    private void logIn() throws IOException {
-        var said = (String.join("\0", STARTUP) + "\0\0").getBytes(StandardCharsets.US_ASCII);
-        out.writeInt(said.length + 8);
-        out.writeInt(PROTOCOL);
-        out.write(said);
-        awaitReady();
-    }
-
-    /// Sends Parse, Bind with one text value, Describe, Execute and Sync.
-    private void runPrepared(String statement, String value) throws IOException {
-        send('P', "", statement, "\0\0");
-        var bind = new ByteArrayOutputStream();
-        var fields = new DataOutputStream(bind);
-        fields.write(new byte[] {0, 0, 0, 0, 0, 1});
-        fields.writeInt(value.length());
-        fields.writeBytes(value);
-        fields.writeShort(0);
-        send('B', bind.toByteArray());
-        send('D', new byte[] {'P', 0});
-        send('E', new byte[] {0, 0, 0, 0, 0});
-        send('S', new byte[0]);
-        awaitReady();
-    }
-
-    /// Sends a message of texts separated by zero bytes.
-    private void send(char kind, String... texts) throws IOException {
-        send(kind, String.join("\0", texts).getBytes(StandardCharsets.UTF_8));
-    }
-
-    private void send(char kind, byte[] body) throws IOException {
-        out.writeByte(kind);
-        out.writeInt(body.length + 4);
-        out.write(body);
-    }
-
-    private void awaitReady() throws IOException {
-        int kind;
-        do {
-            kind = in.readUnsignedByte();
-            in.skipNBytes(in.readInt() - 4L);
-        } while (kind != 'Z');
     }
 }
