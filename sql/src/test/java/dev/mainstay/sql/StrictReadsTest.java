@@ -386,6 +386,45 @@ class StrictReadsTest {
     }
 
     @Test
+    void throughAFollower_aSuspendedPortalKeepsOnlyTheRowsThatItHasSent() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("insert into plain values (8)");
+        ask("begin");
+        session.parseBeforeBind("", "select a from plain order by a for update", List.of());
+        session.bind("", "", new RowLimitTest.NoArguments(), new short[0], true);
+        session.execute("", 1);
+
+        assertThat(client.ask(other, "select a from plain for update skip locked")).startsWith("8\nSELECT 1");
+    }
+
+    @Test
+    void throughAFollower_aDryRunCountsInNoStatistics() {
+        here.setStandby(true);
+        there.setStandby(false);
+        var counts = "select n_tup_ins, n_tup_upd from pg_stat_user_tables where relname = 'late'";
+        ask("insert into late values (0)");
+        ask("update late set a = 1");
+
+        assertThat(ask(counts)).startsWith("1|1\n");
+    }
+
+    @Test
+    void throughAFollower_anInsertFindsNoLaterValueOfItsSequence() {
+        here.setStandby(true);
+        there.setStandby(false);
+        var insert = "insert into plain values (nextval('s')) returning a < (select max(a) from late)";
+        there.setCounting(request -> {
+            var answer = serverThere.engine().serveSequenceRequest(request);
+            changeThere("insert into late values (nextval('s'))");
+            return answer;
+        });
+        changeThere("insert into late values (0)");
+
+        assertThat(ask(insert)).endsWith("f\nINSERT 0 1\n");
+    }
+
+    @Test
     void aPlainInsert_doesNotFail_becauseItsSnapshotWasStale() {
         ask("begin; set local role app");
         here.lag(true);

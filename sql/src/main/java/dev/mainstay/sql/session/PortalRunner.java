@@ -242,7 +242,10 @@ final class PortalRunner {
     private void runBound(Portal portal, long max, boolean isCurrent) {
         var timeout = context.interrupts.startTimeout();
         try {
-            complete(run(portal, max, isCurrent, false), portal.compiled.source().statement());
+            var tag = run(portal, max, isCurrent, false);
+            // The client may pause without a Sync, and must not keep rows that it has not fetched.
+            context.env.beforeEffect();
+            complete(tag, portal.compiled.source().statement());
         } finally {
             context.interrupts.endTimeout(timeout);
         }

@@ -211,6 +211,22 @@ class LockCacheTest {
     }
 
     @Test
+    void anIdempotencyKeyThatTravelledWithALock_isAnnulledWhenTheLockIsRevoked() {
+        var attempt = follower.attempt("key");
+        var writer = holder(follower, 1, ROW_EXCLUSIVE);
+        writer.locks().expectCommitUnder(attempt.id());
+        writer.keyLocks().lock(ROW, RowLockMode.UPDATE, LockWait.BLOCK);
+        writer.put(ROW, new byte[] {1});
+        nodes.second.beforeNextCommit(() -> {
+            nodes.link.close();
+            holder(leader, 2, ACCESS_EXCLUSIVE);
+        });
+
+        assertThatThrownBy(() -> follower.commit(writer, attempt, 0)).isInstanceOf(SqlException.class);
+        assertThat(nodes.first.record(ROW)).isNull();
+    }
+
+    @Test
     void aNewLeader_getsTheCachedLocksOfTransactions() {
         var writer = holder(follower, 1, ROW_EXCLUSIVE);
         writer.put(ROW, new byte[] {1});
