@@ -425,6 +425,19 @@ class StrictReadsTest {
     }
 
     @Test
+    void sessionsOfTwoNodes_drawFromOneReservedBlock() {
+        here.setStandby(true);
+        there.setStandby(false);
+        changeThere("alter sequence s owned by plain.a");
+        changeThere("select nextval('s')");
+        long reserved = there.lsn();
+
+        assertThat(ask("select nextval('s')")).startsWith("2\n");
+        changeThere("select nextval('s')");
+        assertThat(there.lsn()).isEqualTo(reserved);
+    }
+
+    @Test
     void aPlainInsert_doesNotFail_becauseItsSnapshotWasStale() {
         ask("begin; set local role app");
         here.lag(true);

@@ -14,6 +14,21 @@ record SequenceDefinition(String name, int storage, Relation.Sequence definition
         if (sequence == null) {
             throw SqlErrors.wrongObjectType("\"" + relation.name() + "\" is not a sequence");
         }
-        return new SequenceDefinition(relation.name(), relation.storage(), sequence);
+        // Without its owner, as in another node's request. The leader reserves anew for a
+        // definition that differs from the last one.
+        var counted =
+                new Relation.Sequence(
+                        sequence.type(),
+                        sequence.start(),
+                        sequence.increment(),
+                        sequence.min(),
+                        sequence.max(),
+                        sequence.cache(),
+                        sequence.isCycling(),
+                        0,
+                        0,
+                        false,
+                        sequence.first());
+        return new SequenceDefinition(relation.name(), relation.storage(), counted);
     }
 }
