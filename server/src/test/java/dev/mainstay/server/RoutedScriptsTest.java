@@ -243,7 +243,7 @@ class RoutedScriptsTest {
             var begin = "begin isolation level " + level;
             try (var session = connect(following(), "")) {
                 assertTakes(session, 1, List.of(begin), UPDATE);
-                assertTakes(session, 1, List.of(begin), "insert into child values (-?, 1)");
+                assertTakes(session, 1, List.of(begin), "insert into child values (default, 1)");
                 assertTakes(session, 1, List.of(begin, READ), UPDATE);
                 assertTakes(
                         session, 1, List.of(begin, READ), "insert into child values (default, 1)");

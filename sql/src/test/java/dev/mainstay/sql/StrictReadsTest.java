@@ -72,16 +72,6 @@ class StrictReadsTest {
                         "insert into newer values (1)",
                         "INSERT 0 1"),
                 new Case(SET, "select 1::low", "1"),
-                new Case(
-                        "begin isolation level serializable",
-                        SET,
-                        "update t set v = v + 1 returning v",
-                        "2"),
-                new Case(
-                        "prepare q (mood) as update plain set m = $1 returning m",
-                        "alter type mood add value 'ok'",
-                        "execute q('ok')",
-                        "ok"),
                 new Case(SET, "call p(0)", "1"),
                 new Case(SET, "do 'begin assert value() = 1; end'", "DO"),
                 new Case(SET, "insert into filled default values returning a", "1"),
@@ -132,6 +122,16 @@ class StrictReadsTest {
 
     static List<Case> changesByKey() {
         return List.of(
+                new Case(
+                        "begin isolation level serializable",
+                        SET,
+                        "update t set v = v + 1 returning v",
+                        "2"),
+                new Case(
+                        "prepare q (mood) as update plain set m = $1 returning m",
+                        "alter type mood add value 'ok'",
+                        "execute q('ok')",
+                        "ok"),
                 new Case(
                         "insert into plain values (8)",
                         "update plain set m = 'sad' where a = 8",
@@ -395,7 +395,8 @@ class StrictReadsTest {
         session.bind("", "", new RowLimitTest.NoArguments(), new short[0], true);
         session.execute("", 1);
 
-        assertThat(client.ask(other, "select a from plain for update skip locked")).startsWith("8\nSELECT 1");
+        assertThat(client.ask(other, "select a from plain for update skip locked"))
+                .startsWith("8\nSELECT 1");
     }
 
     @Test
@@ -413,7 +414,8 @@ class StrictReadsTest {
     void throughAFollower_anInsertFindsNoLaterValueOfItsSequence() {
         here.setStandby(true);
         there.setStandby(false);
-        var insert = "insert into plain values (nextval('s')) returning a < (select max(a) from late)";
+        var insert =
+                "insert into plain values (nextval('s')) returning a < (select max(a) from late)";
         there.setCounting(request -> {
             var answer = serverThere.engine().serveSequenceRequest(request);
             changeThere("insert into late values (nextval('s'))");
@@ -422,6 +424,21 @@ class StrictReadsTest {
         changeThere("insert into late values (0)");
 
         assertThat(ask(insert)).endsWith("f\nINSERT 0 1\n");
+    }
+
+    @Test
+    void throughAFollower_aFixedSnapshotHasNoLaterValueThanItsFirstInsert() {
+        here.setStandby(true);
+        there.setStandby(false);
+        there.setCounting(request -> {
+            var answer = serverThere.engine().serveSequenceRequest(request);
+            changeThere("update t set v = nextval('s')");
+            return answer;
+        });
+        ask("begin isolation level repeatable read");
+        ask("insert into plain values (nextval('s'))");
+
+        assertThat(ask("select v < currval('s') from t")).startsWith("t\n");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.DryRun;
 import dev.mainstay.sql.txn.ReadSet;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 
@@ -90,8 +91,9 @@ public final class SequenceAllocator {
         if (ReadSet.revision(replica.record(Keyspace.CATALOG_EPOCH.bytes())) != request.value()) {
             return new byte[0];
         }
-        try {
-            return execute(request).encode();
+        try (var before = replica.open()) {
+            return new LockBatch.Drawn(execute(request).last(), before.position().revision())
+                    .encode();
         } catch (SqlException _) {
             // The statement meets the error when it draws.
             return new byte[0];

@@ -16,19 +16,7 @@ record SequenceDefinition(String name, int storage, Relation.Sequence definition
         }
         // Without its owner, as in another node's request. The leader reserves anew for a
         // definition that differs from the last one.
-        var counted =
-                new Relation.Sequence(
-                        sequence.type(),
-                        sequence.start(),
-                        sequence.increment(),
-                        sequence.min(),
-                        sequence.max(),
-                        sequence.cache(),
-                        sequence.isCycling(),
-                        0,
-                        0,
-                        false,
-                        sequence.first());
+        var counted = sequence.withOwnerTable(0).withOwnerColumn(0).withIsIdentity(false);
         return new SequenceDefinition(relation.name(), relation.storage(), counted);
     }
 }

@@ -40,7 +40,7 @@ public final class DryRun {
     private long bytesBefore;
     private long numbers;
 
-    /// The snapshot of the dry run, if the real run gets a newer one; else null.
+    /// The snapshot of the dry run under READ COMMITTED; else null.
     private @Nullable ReadView replaced;
 
     private boolean hasScanned;
@@ -75,15 +75,17 @@ public final class DryRun {
     }
 
     /// Makes the dry run. `statement` must roll its own work back, and must not fail.
-    ///
-    /// @param keepsSnapshot whether the real run has the same snapshot
-    Prediction run(Runnable statement, boolean keepsSnapshot) {
+
+    Prediction run(Runnable statement) {
         end();
         transaction.locks.releasePrefetched();
         var assumed = new AssumedLocks();
         long keysBefore = transaction.written.keys;
         bytesBefore = transaction.written.bytes;
-        replaced = keepsSnapshot ? null : transaction.snapshots().view();
+        replaced =
+                transaction.isolation() == Isolation.READ_COMMITTED
+                        ? transaction.snapshots().view()
+                        : null;
         hasScanned = false;
         hasReadUnlocked = false;
         draws.clear();
@@ -109,10 +111,17 @@ public final class DryRun {
         return !drawn.isEmpty();
     }
 
-    /// Keeps the values that the leader has drawn for the real run.
-    void keep(List<Long> values) {
+    /// Keeps the values that the leader has drawn for the real run, which has its snapshot by now.
+    /// A fixed snapshot must not be newer than a value, since it could then show later ones.
+    void keep(List<LockBatch.Drawn> values) {
+        if (values.isEmpty()
+                || (replaced == null
+                        && transaction.snapshots().view().position().revision()
+                                > values.getFirst().revision())) {
+            return;
+        }
         for (int i = 0; i < values.size(); i++) {
-            drawn.add(new Value(sequences.get(i), values.get(i)));
+            drawn.add(new Value(sequences.get(i), values.get(i).value()));
         }
     }
 
@@ -189,10 +198,7 @@ public final class DryRun {
     public long assumeDraw(Object sequence, byte[] request, LongUnaryOperator placeholder) {
         var assumed = Objects.requireNonNull(locks, "no dry run");
         assumed.checkNotStopped();
-        // Later statements would read a fixed snapshot that is newer than the value.
-        boolean fixesSnapshot =
-                replaced != null && transaction.isolation() != Isolation.READ_COMMITTED;
-        if (hasReadUnlocked || fixesSnapshot) {
+        if (hasReadUnlocked) {
             throw assumed.stop();
         }
         long value = placeholder.applyAsLong(sequences.stream().filter(sequence::equals).count());

@@ -86,16 +86,14 @@ public final class LockPrefetch {
         var predicted =
                 dryRun == null || !transaction.privateRanges.isEmpty()
                         ? Prediction.NONE
-                        : transaction.dryRun.run(dryRun, !isSnapshotNew);
+                        : transaction.dryRun.run(dryRun);
         isPostponed = false;
-        isProven = false;
+        var reply = LockBatch.Reply.NONE;
         if (isWorthSending(predicted)) {
             var proof = needsProof ? proof() : LockBatch.Proof.NONE;
-            var reply =
-                    send(new LockBatch(predicted.requests(), 0, proof, predicted.draws()), true);
-            transaction.dryRun.keep(reply.drawn());
-            isProven = reply.isProven();
+            reply = send(new LockBatch(predicted.requests(), 0, proof, predicted.draws()), true);
         }
+        isProven = reply.isProven();
         if (needsProof && !isProven) {
             store.open(transaction.recency()).close();
             isProven = true;
@@ -105,6 +103,7 @@ public final class LockPrefetch {
             transaction.snapshots().begin(store.open(), transaction.currentCommand());
             transaction.tables().noteSnapshot();
         }
+        transaction.dryRun.keep(reply.drawn());
     }
 
     /// If the proof needs no message, an ordinary request for a lock waits its turn sooner. A

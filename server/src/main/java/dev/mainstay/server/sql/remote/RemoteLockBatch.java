@@ -46,7 +46,7 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
         var out = new ByteSink(32).int64(service.log().index()).int8(isProven ? 1 : 0);
         out.varint(reply.taken().size());
         reply.taken().forEach(isTaken -> out.int8(isTaken ? 1 : 0));
-        reply.drawn().forEach(out::int64);
+        reply.drawn().forEach(drawn -> out.raw(drawn.encode()));
         return out.toByteArray();
     }
 
@@ -57,9 +57,9 @@ record RemoteLockBatch(ProxyLockOwner owner, LockBatch batch, Service service) {
         for (long left = in.varint(); left > 0; left--) {
             taken.add(in.flag());
         }
-        var drawn = new ArrayList<Long>(0);
+        var drawn = new ArrayList<LockBatch.Drawn>(0);
         while (in.remaining() > 0) {
-            drawn.add(in.int64());
+            drawn.add(new LockBatch.Drawn(in.int64(), in.int64()));
         }
         return new LockBatch.Reply(taken, isProven, drawn);
     }

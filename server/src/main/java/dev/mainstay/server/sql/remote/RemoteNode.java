@@ -185,8 +185,10 @@ final class RemoteNode implements StreamObserver<byte[]> {
     }
 
     private void read(ByteSource in) {
-        long number = in.varint();
-        var op = Op.of(in.int8());
+        handle(in.varint(), Op.of(in.int8()), in);
+    }
+
+    private void handle(long number, Op op, ByteSource in) {
         switch (op) {
             case HELLO -> {
                 if (in.int64() != group) {

@@ -222,7 +222,8 @@ class LockCacheTest {
             holder(leader, 2, ACCESS_EXCLUSIVE);
         });
 
-        assertThatThrownBy(() -> follower.commit(writer, attempt, 0)).isInstanceOf(SqlException.class);
+        assertThatThrownBy(() -> follower.commit(writer, attempt, 0))
+                .isInstanceOf(SqlException.class);
         assertThat(nodes.first.record(ROW)).isNull();
     }
 

@@ -25,8 +25,8 @@ public record LockBatch(List<LockRequest> requests, int skipUntil, Proof proof, 
         STRICT
     }
 
-    /// A request for the next value of a sequence. Its answer begins with the value, and is empty
-    /// if the leader refuses.
+    /// A request for the next value of a sequence. Its answer is that of [Drawn], and is empty if
+    /// the leader refuses.
     ///
     /// @param position how many of the lock requests come before it
     /// @param placeholder stands for the value in the keys of later lock requests
@@ -54,21 +54,34 @@ public record LockBatch(List<LockRequest> requests, int skipUntil, Proof proof, 
         }
     }
 
+    /// A sequence value, and the revision that the leader had applied before it drew the value.
+    public record Drawn(long value, long revision) {
+
+        public byte[] encode() {
+            return ByteBuffer.allocate(2 * Long.BYTES).putLong(value).putLong(revision).array();
+        }
+
+        private static Drawn decode(byte[] answer) {
+            var in = ByteBuffer.wrap(answer);
+            return new Drawn(in.getLong(), in.getLong());
+        }
+    }
+
     /// @param taken the result of each request that the leader has tried
     /// @param drawn the value of each draw that the leader has made
-    public record Reply(List<Boolean> taken, boolean isProven, List<Long> drawn) {
+    public record Reply(List<Boolean> taken, boolean isProven, List<Drawn> drawn) {
         public static final Reply NONE = new Reply(List.of(), false, List.of());
     }
 
     /// Returns a request, with drawn values for the placeholders in its key.
-    public LockRequest request(int index, List<Long> drawn) {
+    public LockRequest request(int index, List<Drawn> drawn) {
         var request = requests.get(index);
         if (drawn.isEmpty()) {
             return request;
         }
         var key = request.key().bytes().clone();
         for (int i = 0; i < drawn.size() && draws.get(i).position <= index; i++) {
-            draws.get(i).replace(request.key().bytes(), drawn.get(i), key);
+            draws.get(i).replace(request.key().bytes(), drawn.get(i).value, key);
         }
         return new LockRequest(Key.wrap(key), request.mode());
     }
@@ -87,7 +100,7 @@ public record LockBatch(List<LockRequest> requests, int skipUntil, Proof proof, 
             Predicate<LockRequest> tryLock,
             Consumer<Map<Key, Integer>> reduce) {
         var taken = new ArrayList<Boolean>();
-        var drawn = new ArrayList<Long>(0);
+        var drawn = new ArrayList<Drawn>(0);
         int count = 0;
         for (int i = 0; drawUpTo(i, sequences, drawn) && i < requests.size(); i++) {
             var request = request(i, drawn);
@@ -104,13 +117,13 @@ public record LockBatch(List<LockRequest> requests, int skipUntil, Proof proof, 
     }
 
     /// Makes the draws that come before a request. Returns false if one is refused.
-    private boolean drawUpTo(int index, UnaryOperator<byte[]> sequences, List<Long> drawn) {
+    private boolean drawUpTo(int index, UnaryOperator<byte[]> sequences, List<Drawn> drawn) {
         while (drawn.size() < draws.size() && draws.get(drawn.size()).position <= index) {
             var answer = sequences.apply(draws.get(drawn.size()).request);
             if (answer.length == 0) {
                 return false;
             }
-            drawn.add(ByteBuffer.wrap(answer).getLong());
+            drawn.add(Drawn.decode(answer));
         }
         return true;
     }
