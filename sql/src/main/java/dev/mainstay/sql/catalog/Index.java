@@ -71,7 +71,11 @@ public record Index(
 
     /// Returns how many of the first parts are columns of the table.
     public int plainColumns() {
-        return (int) parts.stream().takeWhile(part -> part.column() != 0).count();
+        int count = 0;
+        while (count < parts.size() && parts.get(count).column() != 0) {
+            count++;
+        }
+        return count;
     }
 
     public boolean hasExpressions() {

@@ -3,12 +3,15 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.RowId;
 import dev.mainstay.statemachine.Feature;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +43,10 @@ final class LastWrite {
     /// Returns the function that appends the system columns to the row which a step has just
     /// written, as far as RETURNING reads them: see [Plan.Modify#WRITTEN_SYSTEM_COLUMNS].
     UnaryOperator<@Nullable Object[]> forReturning(Plan.Modify plan) {
-        if (plan.returning().isEmpty()) {
+        int first = plan.table().columns().size() + 1;
+        if (!readsFrom(plan.returning(), first)) {
             return written -> written;
         }
-        int first = plan.table().columns().size() + 1;
         var attributes = Plan.Modify.WRITTEN_SYSTEM_COLUMNS;
         int[] used =
                 IntStream.range(0, attributes.size())
@@ -51,9 +54,6 @@ final class LastWrite {
                                 plan.returning().stream()
                                         .anyMatch(one -> LargeValues.uses(one, 0, first + i)))
                         .toArray();
-        if (used.length == 0) {
-            return written -> written;
-        }
         for (int i : used) {
             ScanProjection.checkAllowed(attributes.get(i), transaction);
             if (attributes.get(i) == ScanProjection.XMIN) {
@@ -68,6 +68,21 @@ final class LastWrite {
             }
             return longer;
         };
+    }
+
+    /// Returns whether an expression reads the written row at or behind a column.
+    private static boolean readsFrom(List<Expr> expressions, int column) {
+        for (var expression : expressions) {
+            if (ExprTree.contains(
+                    expression,
+                    part ->
+                            part instanceof Expr.Slot slot
+                                    && slot.input() == 0
+                                    && slot.column() >= column)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Object value(int attribute) {

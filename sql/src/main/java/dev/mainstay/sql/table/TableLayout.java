@@ -202,10 +202,7 @@ public final class TableLayout {
 
     private boolean hasKeyColumn(IntPredicate isWanted) {
         for (var index : table().indexes()) {
-            boolean isKey =
-                    index.isUnique()
-                            && index.predicate() == null
-                            && index.parts().stream().allMatch(part -> part.expression() == null);
+            boolean isKey = index.isUnique() && !index.isComputed();
             for (int i = 0; isKey && i < index.parts().size(); i++) {
                 if (isWanted.test(index.parts().get(i).column())) {
                     return true;

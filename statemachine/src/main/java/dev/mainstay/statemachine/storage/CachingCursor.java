@@ -13,22 +13,35 @@ final class CachingCursor implements ByteCursor {
     private final RocksReader reader;
     private final RowCache cache;
     private final long sequence;
+    private final long batches;
     private final byte[] to;
 
     /// The end of the part that is being read, where the next part begins.
     private byte[] partEnd;
 
-    /// The rows of a filled page, of which `row` is the current one and `rowEnd` the first that is
-    /// not wanted.
+    /// The filled page that is being read. Its wanted rows end at `rowEnd`, and its wanted changes
+    /// that are left lie between `change` and `changeEnd`.
+    private @Nullable PackedRows pageRows;
+
+    private int rowEnd;
+    private PageChanges changes = PageChanges.NONE;
+    private int change;
+    private int changeEnd;
+
+    /// The same as `pageRows` while the cursor is at `row`, in a run of unchanged rows up to
+    /// `runEnd`. Otherwise null, and `row` is the next row to look at.
     private @Nullable PackedRows packed;
 
     private int row;
-    private int rowEnd;
+    private int runEnd;
 
-    /// The cursor of any other part, and its current row.
+    /// The cursor of any other part.
     private @Nullable ByteCursor stored;
 
+    /// The current row, unless it is packed.
+
     private byte[] key = NOTHING;
+
     private byte @Nullable [] value;
 
     /// The empty page that is being filled.
@@ -42,13 +55,18 @@ final class CachingCursor implements ByteCursor {
     /// The weight of the rows since the start of `filling` or since `unreserved`.
     private long bytes;
 
+    /// The weight of the last row of the part, or 0.
+    private int lastBytes;
+
     private boolean isLong;
     private boolean isClosed;
 
     /// The caller has entered the reader's lifetime.
     ///
     /// @param sequence the sequence number of the reader's snapshot
-    CachingCursor(RocksReader reader, long sequence, byte[] from, byte[] to) {
+    /// @param batches how many batches that snapshot includes at least
+    CachingCursor(RocksReader reader, long sequence, long batches, byte[] from, byte[] to) {
+        this.batches = batches;
         this.reader = reader;
         this.sequence = sequence;
         this.to = to.clone();
@@ -58,16 +76,20 @@ final class CachingCursor implements ByteCursor {
 
     @Override
     public boolean next() {
-        return (packed != null && ++row < rowEnd) || nextOutsidePage();
+        return (packed != null && ++row < runEnd) || nextOutsideRun();
     }
 
-    private boolean nextOutsidePage() {
+    private boolean nextOutsideRun() {
         if (isClosed) {
             throw new IllegalStateException("the cursor is closed");
         }
         while (true) {
             packed = null;
             value = null;
+            if (pageRows != null && nextInPage(pageRows)) {
+                return true;
+            }
+            pageRows = null;
             if (stored != null) {
                 if (stored.next()) {
                     take(stored.key(), stored.value());
@@ -79,14 +101,38 @@ final class CachingCursor implements ByteCursor {
                 return false;
             }
             openPart(partEnd);
-            if (packed != null && row < rowEnd) {
+        }
+    }
+
+    /// Moves to the next run of unchanged rows, or to the next changed row.
+    private boolean nextInPage(PackedRows rows) {
+        for (; change < changeEnd; change++) {
+            var next = changes.get(change);
+            int order = row < rowEnd ? rows.compare(row, next.key()) : 1;
+            if (order < 0) {
+                runEnd = rows.ceiling(next.key());
+                packed = rows;
+                return true;
+            }
+            row += order == 0 ? 1 : 0;
+            value =
+                    next.batch() <= batches
+                            ? next.copyOfValue()
+                            : reader.read(ColumnFamily.CURRENT, next.key());
+            if (value != null) {
+                key = next.key().clone();
+                change++;
                 return true;
             }
         }
+        runEnd = rowEnd;
+        packed = row < rowEnd ? rows : null;
+        return packed != null;
     }
 
     private void openPart(byte[] from) {
         bytes = 0;
+        lastBytes = 0;
         var page = cache.pageToScan(from);
         if (page == null) {
             unreserved = from;
@@ -99,9 +145,12 @@ final class CachingCursor implements ByteCursor {
 
             var rows = page.since <= sequence ? page.rows() : null;
             if (rows != null) {
-                packed = rows;
+                pageRows = rows;
                 row = isFirst ? rows.ceiling(from) : 0;
                 rowEnd = isLast ? rows.ceiling(to) : rows.size();
+                changes = page.changes;
+                change = changes.ceiling(from);
+                changeEnd = changes.ceiling(to);
                 return;
             }
             filling = page.since <= sequence && !isFirst && !isLast ? page : null;
@@ -125,7 +174,8 @@ final class CachingCursor implements ByteCursor {
         } else if (filling != null && builder != null && !builder.add(newKey, newValue)) {
             builder = null;
         }
-        bytes += PackedRows.weight(newKey, newValue);
+        lastBytes = PackedRows.weight(newKey, newValue);
+        bytes += lastBytes;
     }
 
     private void finishStored(ByteCursor finished) {
@@ -135,6 +185,8 @@ final class CachingCursor implements ByteCursor {
             cache.fill(filling, builder, bytes);
         } else if (unreserved != null && isLong) {
             cache.reserve(unreserved, partEnd, bytes);
+        } else if (unreserved != null && lastBytes > 0) {
+            PageLoader.sampleScan(reader, batches, key, lastBytes, bytes);
         }
         filling = null;
         unreserved = null;

@@ -68,10 +68,6 @@ final class EmptyRanges {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    boolean isEmpty() {
-        return gaps.isEmpty();
-    }
-
     /// Returns the position of the first gap that ends after the key.
     private static int search(List<Gap> list, byte[] key) {
         int low = 0;

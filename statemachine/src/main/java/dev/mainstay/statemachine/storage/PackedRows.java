@@ -89,7 +89,7 @@ final class PackedRows {
         return row < size() && compare(row, key) == 0 ? value(row) : null;
     }
 
-    private int compare(int row, byte[] key) {
+    int compare(int row, byte[] key) {
         return Arrays.compareUnsigned(
                 bytes, offsets[2 * row], offsets[2 * row + 1], key, 0, key.length);
     }

@@ -7,12 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Copies the neighbours of a row that was read by key into the [RowCache]. Only a sample of the
-/// reads does so, which bounds the cost and favours the ranges that are read most. Any thread.
+/// Copies the neighbours of a row that was read by key, or by a short scan, into the [RowCache].
+/// Only a sample of the reads does so, which bounds the cost and favours the ranges that are read
+/// most. Any thread.
 final class PageLoader {
 
     /// A page costs about as much as ten reads from RocksDB.
     private static final int READS_PER_PAGE = Thresholds.of(32, 2);
+
+    /// Scanning this much costs about as much as one read by key.
+    private static final int SCANNED_BYTES_PER_READ = 5 << 10;
 
     /// The most bytes on each side of the row.
     private static final int SIDE_BYTES = Thresholds.of(24 << 10, 128);
@@ -29,20 +33,32 @@ final class PageLoader {
     private PageLoader() {}
 
     /// Reports that a snapshot has read a row from RocksDB. The caller is in the reader's lifetime.
-    static void sample(RocksReader reader, byte[] key, byte[] value) {
+    ///
+    /// @param batches how many batches the snapshot includes at least
+    static void sample(RocksReader reader, long batches, byte[] key, byte[] value) {
+        sampleScan(reader, batches, key, PackedRows.weight(key, value), 0);
+    }
+
+    /// Like [#sample], for the last row of a scan.
+    ///
+    /// @param rowBytes the weight of that row
+    /// @param scannedBytes the weight of all rows that the scan has read from RocksDB
+    static void sampleScan(
+            RocksReader reader, long batches, byte[] key, int rowBytes, long scannedBytes) {
+        long reads = 1 + scannedBytes / SCANNED_BYTES_PER_READ;
         var snapshot = reader.snapshot();
         if (snapshot != null
-                && ThreadLocalRandom.current().nextInt(READS_PER_PAGE) == 0
+                && ThreadLocalRandom.current().nextInt(READS_PER_PAGE) < reads
                 && key.length > PREFIX_BYTES
-                && PackedRows.weight(key, value) <= ROW_BYTES_MAX
+                && rowBytes <= ROW_BYTES_MAX
                 && !reader.isWaitingForDisk()) {
-            load(reader, snapshot.getSequenceNumber(), key.clone());
+            load(reader, snapshot.getSequenceNumber(), batches, key.clone());
         }
     }
 
-    private static void load(RocksReader reader, long sequence, byte[] key) {
+    private static void load(RocksReader reader, long sequence, long batches, byte[] key) {
         var cache = reader.database().rowCache;
-        if (!cache.prepareLoad(key, sequence)) {
+        if (!cache.prepareLoad(key, batches)) {
             return;
         }
         var first = Arrays.copyOf(key, PREFIX_BYTES);
@@ -60,7 +76,7 @@ final class PageLoader {
             bytes += PackedRows.weight(row.getKey(), row.getValue());
         }
         if (!rows.isEmpty()) {
-            cache.addLoaded(from, to, sequence, builder.build(), bytes);
+            cache.addLoaded(from, to, sequence, batches, builder.build(), bytes);
         }
     }
 

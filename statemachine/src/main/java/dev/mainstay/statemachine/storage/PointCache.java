@@ -87,7 +87,7 @@ final class PointCache {
                 && fits(key, value.remaining())
                 && Arrays.equals(slots.get(index).key, key)) {
             var bytes = new byte[value.remaining()];
-            value.get(bytes);
+            value.get(value.position(), bytes);
             next = new Slot(emptied.batch, key, bytes);
         }
         slots.set(index, next);

@@ -302,22 +302,18 @@ public final class RocksByteStore implements ByteStore {
         try {
             var cache = database.rowCache;
             var points = database.pointCache;
-            boolean hasRanges = !gaps.isEmpty() || !cache.isEmpty();
+            long number = points.batches() + 1;
             batch.forEachCurrentChange((first, last, value) -> {
                 if (Arrays.equals(first, last)) {
                     points.write(first, value);
+                    cache.write(first, value, number);
                 } else {
                     points.clear();
+                    cache.invalidate(first, last, number);
                 }
                 if (value != null) {
                     database.lastKeys.put(first);
-                }
-                if (hasRanges) {
-
-                    cache.invalidate(first, last);
-                    if (value != null) {
-                        gaps.cut(first, last);
-                    }
+                    gaps.cut(first, last);
                 }
             });
             var sorted = batch.sorted();
@@ -325,7 +321,7 @@ public final class RocksByteStore implements ByteStore {
                 writeRecords(batch);
             } else {
                 gaps.cut(sorted.rows().firstKey(), sorted.rows().lastKey());
-                cache.invalidate(sorted.rows().firstKey(), sorted.rows().lastKey());
+                cache.invalidate(sorted.rows().firstKey(), sorted.rows().lastKey(), number);
                 points.clear();
                 database.lastKeys.clear();
                 writeWithSorted(batch, sorted);

@@ -46,27 +46,34 @@ record RocksReader(
             if (database.lastKeys.isAbsent(key, batches)) {
                 return null;
             }
-            var page = cachedRows(key);
-
-            if (page != null) {
-                return page.get(key);
+            var page = pageOf(key);
+            var rows = page == null ? null : page.rowsToRead();
+            if (page != null && rows != null) {
+                var change = page.changes.find(key);
+                if (change == null) {
+                    return rows.get(key);
+                }
+                if (change.batch() <= batches) {
+                    return change.copyOfValue();
+                }
             }
-            var found = database.pointCache.get(key, batches, this::readUncached);
+            var found = database.pointCache.get(key, batches, _ -> readUncached(key, batches));
             return Objects.requireNonNull(found).value();
         } finally {
             lifetime.leave();
         }
     }
 
-    private Peeked readUncached(byte[] key) {
+    private Peeked readUncached(byte[] key, long batches) {
         var value = read(ColumnFamily.CURRENT, key);
         if (value != null) {
-            PageLoader.sample(this, key, value);
+            PageLoader.sample(this, batches, key, value);
         }
         return new Peeked(value);
     }
 
-    private byte @Nullable [] read(ColumnFamily family, byte[] key) {
+    /// Reads from RocksDB. The caller is in the reader's lifetime.
+    byte @Nullable [] read(ColumnFamily family, byte[] key) {
         long begun = System.nanoTime();
         try {
             return database.rocks.get(database.handle(family), options, key);
@@ -77,10 +84,10 @@ record RocksReader(
         }
     }
 
-    private @Nullable PackedRows cachedRows(byte[] key) {
+    private RowCache.@Nullable Page pageOf(byte[] key) {
         var page = database.rowCache.pageOf(key);
         return page != null && (snapshot == null || page.since <= snapshot.getSequenceNumber())
-                ? page.rowsFor(key)
+                ? page
                 : null;
     }
 
@@ -180,6 +187,16 @@ record RocksReader(
     @Override
     public ByteCursor scan(
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
+        return scan(family, from, to, descending, 0);
+    }
+
+    /// @param batches how many batches this reader sees at least; see [PointCache#batches]
+    ByteCursor scan(
+            ColumnFamily family,
+            byte[] from,
+            byte @Nullable [] to,
+            boolean descending,
+            long batches) {
         lifetime.enter();
         if (snapshot == null || family != ColumnFamily.CURRENT || to == null) {
             return new RocksCursor(this, family, from, to, descending, false);
@@ -187,7 +204,7 @@ record RocksReader(
         long sequence = snapshot.getSequenceNumber();
         return descending
                 ? new SkippingCursor(this, sequence, from, to, true, lifetime::leave)
-                : new CachingCursor(this, sequence, from, to);
+                : new CachingCursor(this, sequence, batches, from, to);
     }
 
     @Override

@@ -71,7 +71,7 @@ final class RocksSnapshot implements ByteSnapshot {
     @Override
     public ByteCursor scan(
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
-        return reader.scan(family, from, to, descending);
+        return reader.scan(family, from, to, descending, batches);
     }
 
     @Override

@@ -3,13 +3,14 @@ package dev.mainstay.statemachine.storage;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
 import java.lang.ref.SoftReference;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
@@ -30,10 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// there. The next scan of such a snapshot *fills* the page, and later readers use its rows. Rows
 /// that are scanned only once, or that are written between two scans, are never copied.
 ///
-/// There are two additions for reads by key. [PageLoader] adds filled pages, if nothing at all was
-/// written since its snapshot. And instead of removing a filled page for a single key, the writer
-/// *marks* the key's hash in the page. Such a page still answers for the unmarked keys, and the
-/// next scan removes it.
+/// There are two additions for short reads. [PageLoader] adds filled pages, if nothing in their
+/// range was written since its snapshot. And instead of removing a filled page for a single key,
+/// the writer adds the write to the page's [PageChanges], also before the batch becomes visible. A
+/// reader whose state includes that batch takes the key's value from the change. An older reader
+/// asks RocksDB for that key.
 ///
 /// Removing a page is always safe. A full cache removes only pages that no scan has used lately, so
 /// a table that is too large keeps its first part cached.
@@ -62,15 +64,16 @@ public final class RowCache {
 
     private final ConcurrentSkipListMap<byte[], Page> pages =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+    private final RecentWrites recent = new RecentWrites();
     private final Lock writeLock;
     private final LongSupplier newestSequence;
 
     /// The keys `from <= key < to`.
     static final class Page {
-        private static final int MARK_BITS = 10;
+        /// The writer copies the changes for each write, so a page with more of them is removed.
+        private static final int CHANGES_MAX = Thresholds.of(256, 3);
 
-        /// With more marks, too many reads would miss the page.
-        private static final int MARKS_MAX = Thresholds.of(256, 2);
+        private static final int CHANGED_BYTES_MAX = 2 * PackedRows.BYTES_MAX;
 
         final byte[] from;
         final byte[] to;
@@ -87,15 +90,19 @@ public final class RowCache {
         /// Whether a scan has reserved or read the page. Written by the scans.
         private volatile boolean isScanned;
 
-        /// The hashes of the keys that were written. The writer replaces the set, and never changes
-        /// it.
-        private volatile @Nullable BitSet marks;
+        /// Written by the writer. Read this after [#rows]: a scan may fill the page again, with
+        /// rows that only the newer changes cover.
+        volatile PageChanges changes = PageChanges.NONE;
+
+        /// The page's share of [RowCache#BYTES]; negative once the page is removed.
+        private final AtomicInteger counted;
 
         private Page(byte[] from, byte[] to, long since, int weight) {
             this.from = from;
             this.to = to;
             this.since = since;
             this.weight = weight;
+            counted = new AtomicInteger(weight);
         }
 
         @Nullable PackedRows rows() {
@@ -103,27 +110,29 @@ public final class RowCache {
             return reference == null ? null : reference.get();
         }
 
-        /// Returns the rows if they are current for this key, or else null.
-        @Nullable PackedRows rowsFor(byte[] key) {
-            var written = marks;
-            var found =
-                    written != null && written.get(PointCache.hash(key, MARK_BITS)) ? null : rows();
+        /// Like [#rows], and notes that the page is in use.
+        @Nullable PackedRows rowsToRead() {
+            var found = rows();
             if (found != null) {
                 usedAt = System.nanoTime();
             }
             return found;
         }
 
-        /// Marks a key as written. Returns false if the page is not worth keeping.
-        private boolean mark(byte[] key) {
-            var written = new BitSet(1 << MARK_BITS);
-            var before = marks;
-            if (before != null) {
-                written.or(before);
+        /// Adds a change. Returns false if the page is not worth keeping, or has no room to grow.
+        private boolean add(PageChanges.Change change) {
+            var next = changes.with(change);
+            int growth = next.bytes() - changes.bytes();
+            if (next.size() > CHANGES_MAX
+                    || next.bytes() > CHANGED_BYTES_MAX
+                    || (growth > 0 && BYTES.get() + growth > BYTES_MAX)) {
+                return false;
             }
-            written.set(PointCache.hash(key, MARK_BITS));
-            marks = written;
-            return rows != null && written.cardinality() <= MARKS_MAX;
+            changes = next;
+            if (counted.getAndAdd(growth) > 0) {
+                BYTES.addAndGet(growth);
+            }
+            return true;
         }
     }
 
@@ -142,13 +151,9 @@ public final class RowCache {
         return wasUsed;
     }
 
-    boolean isEmpty() {
-        return pages.isEmpty();
-    }
-
     /// Returns the size of all pages, the empty ones included.
     long bytes() {
-        return pages.values().stream().mapToLong(page -> page.weight).sum();
+        return pages.values().stream().mapToLong(page -> page.weight + page.changes.bytes()).sum();
     }
 
     /// Returns the page that covers the key, or null.
@@ -157,16 +162,13 @@ public final class RowCache {
         return entry != null && isBefore(key, entry.getValue().to) ? entry.getValue() : null;
     }
 
-    /// Like [#pageOf], but removes a page that has marks.
+    /// Like [#pageOf], and notes that a scan uses the page.
     @Nullable Page pageToScan(byte[] key) {
         var page = pageOf(key);
         if (page == null) {
             return null;
         }
-        if (page.marks != null) {
-            remove(page);
-            return null;
-        }
+
         page.usedAt = System.nanoTime();
         page.isScanned = true;
         return page;
@@ -209,11 +211,13 @@ public final class RowCache {
     }
 
     /// Returns whether a snapshot should load a page around a key, and makes way for that page.
-    boolean prepareLoad(byte[] key, long sequence) {
+    ///
+    /// @param batches how many batches the snapshot includes at least
+    boolean prepareLoad(byte[] key, long batches) {
         long now = System.nanoTime();
         if (!pausedUntil.hasPassedAt(now)
                 || !fullUntil.hasPassedAt(now)
-                || sequence != newestSequence.getAsLong()) {
+                || !recent.reaches(batches)) {
             return false;
         }
         var present = pageOf(key);
@@ -230,14 +234,15 @@ public final class RowCache {
         return true;
     }
 
-    /// Adds all rows that a snapshot has in a range, unless the store has changed since.
-    void addLoaded(byte[] from, byte[] to, long sequence, PackedRows rows, long bytes) {
+    /// Adds all rows that a snapshot has in a range, unless the range has changed since.
+    void addLoaded(
+            byte[] from, byte[] to, long sequence, long batches, PackedRows rows, long bytes) {
         var page =
                 new Page(from, to, sequence, (int) bytes + PAGE_OVERHEAD + from.length + to.length);
         page.rows = new SoftReference<>(rows);
         if (writeLock.tryLock()) {
             try {
-                if (sequence == newestSequence.getAsLong()) {
+                if (recent.isUnchanged(from, to, batches)) {
                     addIfFree(page);
                 }
             } finally {
@@ -287,15 +292,33 @@ public final class RowCache {
         }
     }
 
-    /// Announces a write of the keys from `first` to `last`. The caller holds the writer's lock.
-    void invalidate(byte[] first, byte[] last) {
-        if (Arrays.equals(first, last)) {
-            var page = pageOf(first);
-            if (page != null && !page.mark(first)) {
-                remove(page);
-            }
-            return;
+    /// Announces a write of one key. The caller holds the writer's lock, and gives the key away.
+    ///
+    /// @param value null for a deletion
+    /// @param batch see [PointCache#batches]
+    void write(byte[] key, @Nullable ByteBuffer value, long batch) {
+        recent.add(key, batch);
+        var page = pageOf(key);
+        if (page != null
+                && (page.rows() == null
+                        || (value != null && value.remaining() > PackedRows.BYTES_MAX)
+                        || !page.add(new PageChanges.Change(key, copy(value), batch)))) {
+            remove(page);
         }
+    }
+
+    private static byte @Nullable [] copy(@Nullable ByteBuffer value) {
+        if (value == null) {
+            return null;
+        }
+        var bytes = new byte[value.remaining()];
+        value.get(value.position(), bytes);
+        return bytes;
+    }
+
+    /// Announces a write of the keys from `first` to `last`. The caller holds the writer's lock.
+    void invalidate(byte[] first, byte[] last, long batch) {
+        recent.addUnknown(batch);
         for (var entry = pages.floorEntry(last);
                 entry != null && isBefore(first, entry.getValue().to);
                 entry = pages.floorEntry(last)) {
@@ -305,7 +328,7 @@ public final class RowCache {
 
     private void remove(Page page) {
         if (pages.remove(page.from, page)) {
-            BYTES.addAndGet(-page.weight);
+            BYTES.addAndGet(-page.counted.getAndSet(Integer.MIN_VALUE / 2));
         }
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// long run of tombstones. Belongs to one thread.
 final class SkippingCursor implements ByteCursor {
     /// So many tombstones and hidden versions in a row are worth a gap.
-    private static final int SKIPS_MAX = Thresholds.of(256, 4);
+    private static final int SKIPS_MAX = Thresholds.of(64, 4);
 
     /// Fewer are not: a gap costs each scan another iterator.
     private static final int SKIPS_MIN = Thresholds.of(32, 2);

@@ -8,7 +8,7 @@
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].
 /// - Scans over tombstones: [EmptyRanges], [SkippingCursor].
-/// - Rows on the heap: [RowCache], [PackedRows], [CachingCursor].
+/// - Rows on the heap: [RowCache], [PackedRows], [PageChanges], [RecentWrites], [CachingCursor].
 /// - Reads by key: [PointCache], [LastKeys].
 /// - Many keys in order: [AscendingLookup].
 /// - Read-ahead: [DiskWaits], [ParallelReads].

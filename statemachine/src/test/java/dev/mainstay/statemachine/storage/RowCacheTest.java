@@ -99,22 +99,80 @@ final class RowCacheTest {
     }
 
     @Test
-    void theThirdScan_readsFromRocksDb_onlyThePagesThatWereWritten() {
+    void theThirdScan_readsNothingFromRocksDb_evenAfterSingleWrites() {
         assertThat(rowsFromRocksDb()).isGreaterThanOrEqualTo(ROWS);
         assertThat(rowsFromRocksDb()).isGreaterThanOrEqualTo(ROWS);
         assertThat(rowsFromRocksDb()).isZero();
         put(700, 701, "new");
+        delete(701, 702);
+        put(ROWS, ROWS + 1, "last");
+        assertThat(rowsFromRocksDb()).isZero();
+
+        delete(710, 712);
         assertThat(rowsFromRocksDb()).isBetween(1L, ROWS / 10L);
         assertThat(rowsFromRocksDb()).isBetween(1L, ROWS / 10L);
         assertThat(rowsFromRocksDb()).isZero();
     }
 
     @Test
-    void aShortScan_reservesNothing() {
-        try (var snapshot = store.openSnapshot()) {
-            assertThat(scan(snapshot, key(10), key(50))).hasSize(40);
+    void shortScans_loadTheirPage_whichHasRowsOnlyForSnapshotsThatSeeThem() {
+        try (var before = store.openSnapshot()) {
+            for (int scans = 0; scans < 1_000 && store.database().rowCache.bytes() == 0; scans++) {
+                assertThat(scan(before, key(10), key(50))).hasSize(40);
+            }
+            assertThat(store.database().rowCache.bytes()).isBetween(1L, 100_000L);
+
+            var old = new TreeMap<>(rows);
+            put(10, 12, "new");
+            delete(12, 13);
+            delete(49, 50);
+            assertThat(scan(before, key(10), key(50))).isEqualTo(old.subMap(key(10), key(50)));
+            assertReadsByKey(new Past(before, old), 0, 60);
+            assertThat(scan()).isEqualTo(rows);
         }
-        assertThat(store.gauges()).containsEntry("row_cache_bytes", 0L);
+    }
+
+    @Test
+    void anOldSnapshot_loadsOnlyPagesThatAreStillCurrent() {
+        try (var before = store.openSnapshot()) {
+            var old = new Past(before, new TreeMap<>(rows));
+            put(20, 21, "new");
+            for (int scans = 0; scans < 300; scans++) {
+                assertThat(scan(before, key(10), key(50))).hasSize(40);
+            }
+            assertThat(store.database().rowCache.bytes()).isZero();
+
+            assertReadsByKey(old, 0, ROWS);
+            assertThat(store.database().rowCache.bytes()).isPositive();
+            assertThat(scan()).isEqualTo(rows);
+        }
+    }
+
+    /// Most writes are of single keys, so that pages live long and collect changes.
+    @Test
+    void changedPages_giveEverySnapshotItsOwnRows() {
+        var random = new SplittableRandom(43);
+        var pasts = new ArrayDeque<Past>();
+        for (int round = 0; round < 1_500; round++) {
+            int at = random.nextInt(400);
+            if (random.nextInt(3) == 0) {
+                delete(at, at + 1);
+            } else {
+                put(at, at + 1 + random.nextInt(3), FILLER + round);
+            }
+            pasts.add(new Past(store.openSnapshot(), new TreeMap<>(rows.headMap(key(500)))));
+            for (var past : List.of(pasts.getLast(), pasts.getFirst())) {
+                int low = Math.max(0, at - random.nextInt(40));
+                int high = at + random.nextInt(40);
+                assertThat(scan(past.snapshot, key(low), key(high)))
+                        .isEqualTo(past.rows.subMap(key(low), key(high)));
+                assertReadsByKey(past, at, at + 3);
+            }
+            if (pasts.size() > 20) {
+                pasts.remove().snapshot.close();
+            }
+        }
+        pasts.forEach(past -> past.snapshot.close());
     }
 
     @Test
@@ -177,7 +235,7 @@ final class RowCacheTest {
             put(number, number + 1, "new");
         }
 
-        assertThat(store.database().rowCache.bytes()).isEqualTo(loaded);
+        assertThat(store.database().rowCache.bytes()).isBetween(loaded + 1, loaded + ROWS * 3);
         assertThat(store.get(CURRENT, bytes(key(50)))).isEqualTo(bytes("new"));
         assertThat(scan()).isEqualTo(rows);
     }
