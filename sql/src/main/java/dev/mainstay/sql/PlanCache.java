@@ -4,6 +4,7 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.List;
@@ -28,6 +29,7 @@ final class PlanCache {
             int database,
             String text,
             int from,
+            boolean isCursor,
             List<Integer> types,
             List<Integer> path,
             Formats formats,
@@ -42,7 +44,21 @@ final class PlanCache {
 
     /// Returns the cache key, or null if the plan must not be cached or is not worth it.
     static @Nullable PlanKey key(
-            String text, int from, List<Integer> types, StatementContext work) {
+            StatementSource source, List<Integer> types, StatementContext work) {
+        return key(
+                source.text(),
+                source.raw().from(),
+                source.use() == StatementSource.Use.CURSOR,
+                types,
+                work);
+    }
+
+    static @Nullable PlanKey key(StatementTemplate template, StatementContext work) {
+        return key(template.text(), 0, false, template.types(), work);
+    }
+
+    private static @Nullable PlanKey key(
+            String text, int from, boolean isCursor, List<Integer> types, StatementContext work) {
         if (text.length() > KEPT_LENGTH_MAX || DateTimeKeywords.meansMoment(text)) {
             return null;
         }
@@ -50,6 +66,7 @@ final class PlanCache {
                 work.env().catalog().databaseOid(),
                 text,
                 from,
+                isCursor,
                 types,
                 work.env().catalog().searchPath(),
                 work.settings().limits().texts(),
@@ -77,10 +94,15 @@ final class PlanCache {
                 first == null || first.suitsRole(env)
                         ? key
                         : new Variant(key, first.policies().outcomesFor(env));
+        keep(plans, place, planned, allocated, key.text());
+    }
+
+    /// Adds a plan of this text to any cache.
+    static <K, V> void keep(BoundedCache<K, V> cache, K key, V plan, long allocated, String text) {
         if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {
-            plans.offer(place, planned, allocated + 2L * key.text().length());
+            cache.offer(key, plan, allocated + 2L * text.length());
         } else {
-            plans.put(place, planned);
+            cache.put(key, plan);
         }
     }
 }

@@ -33,7 +33,7 @@ final class SharedPlans {
     ///   only the client's text can cause an error or a wait
     @Nullable SharedPlan find(
             StatementTemplate template, StatementContext work, Supplier<PlannedStatement> own) {
-        var key = PlanCache.key(template.text(), 0, template.types(), work);
+        var key = PlanCache.key(template, work);
         if (key == null) {
             return null;
         }

@@ -122,6 +122,7 @@ public final class SqlEngine implements Engine {
     private final StatementPlanner planner;
     private final PlanCache plans = new PlanCache();
     private final SharedPlans sharedPlans;
+    private final RoutinePlans routinePlans;
     private final ParallelWorkers workers = new ParallelWorkers();
 
     public SqlEngine(TransactionManager transactions, Cluster cluster) {
@@ -140,6 +141,7 @@ public final class SqlEngine implements Engine {
         this.tables = new StoredTables(transactions);
         this.planner = new StatementPlanner(tables);
         this.sharedPlans = new SharedPlans(planner);
+        this.routinePlans = new RoutinePlans(planner);
         this.sequences = new SequenceAllocator(transactions);
         this.changes = new TableChanges(transactions);
     }
@@ -251,10 +253,13 @@ public final class SqlEngine implements Engine {
             List<Integer> types,
             @Nullable VariableResolver variables,
             StatementContext work) {
+        if (variables != null) {
+            return routinePlans.plan(source, types, variables, work);
+        }
         boolean mayShare = source.use() == StatementSource.Use.UNNAMED && types.isEmpty();
         var template = mayShare ? StatementTemplate.of(source) : null;
         if (template != null) {
-            var shared = sharedPlans.find(template, work, () -> ownPlan(source, types, null, work));
+            var shared = sharedPlans.find(template, work, () -> ownPlan(source, types, work));
             var bound =
                     shared == null
                             ? null
@@ -266,22 +271,16 @@ public final class SqlEngine implements Engine {
                 return bound;
             }
         }
-        return ownPlan(source, types, variables, work);
+        return ownPlan(source, types, work);
     }
 
     private PlannedStatement ownPlan(
-            StatementSource source,
-            List<Integer> types,
-            @Nullable VariableResolver variables,
-            StatementContext work) {
-        var key =
-                variables == null
-                        ? PlanCache.key(source.text(), source.raw().from(), types, work)
-                        : null;
+            StatementSource source, List<Integer> types, StatementContext work) {
+        var key = PlanCache.key(source, types, work);
         var known = key == null ? null : plans.find(key, work.env());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
-            known = planner.plan(source, types, variables, work);
+            known = planner.plan(source, types, null, work);
             if (key != null && known.past() == null) {
                 plans.keep(key, known, HeapUser.allocatedByThread() - before, work.env());
             }

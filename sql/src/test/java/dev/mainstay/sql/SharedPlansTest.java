@@ -3,8 +3,14 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
@@ -140,6 +146,45 @@ class SharedPlansTest {
         } finally {
             session.query("reset role");
         }
+    }
+
+    @Test
+    void aNewSession_runsAFunctionWithThePlanThatAnotherHasMade() {
+        var plans = new ArrayList<Object>();
+        try (var watched =
+                MemoryServer.over(MemoryReplica.standalone())
+                        .wrapper(engine -> recordingRoutinePlans(engine, plans))
+                        .start()) {
+            for (var sql :
+                    List.of(
+                            "create table t (k int primary key)",
+                            "create function f(a int) returns void language plpgsql as 'begin"
+                                    + " delete from t where k = a; end'",
+                            "select f(1)",
+                            "select f(2)")) {
+                try (var connection = watched.connect()) {
+                    assertThat(connection.ask(sql)).doesNotContain("!");
+                }
+            }
+        }
+        assertThat(plans)
+                .hasSizeGreaterThan(1)
+                .allSatisfy(plan -> assertThat(plan).isSameAs(plans.getFirst()));
+    }
+
+    private static Engine recordingRoutinePlans(Engine engine, List<Object> plans) {
+        InvocationHandler handler =
+                (_, method, arguments) -> {
+                    var result = method.invoke(engine, arguments);
+                    if (method.getName().equals("prepare")
+                            && arguments[2] instanceof VariableResolver) {
+                        plans.add(result);
+                    }
+                    return result;
+                };
+        return (Engine)
+                Proxy.newProxyInstance(
+                        Engine.class.getClassLoader(), new Class<?>[] {Engine.class}, handler);
     }
 
     private void assertFailsAt(String sql, String part) {

@@ -34,8 +34,8 @@
 /// [AggregateAnalyzer], [AggregateLevels], [OrderedSetAnalyzer], [WindowCallAnalyzer].
 ///
 /// **Names:** [ColumnReferences], [ColumnLookup], [RelationLookup], [RowFieldLookup],
-/// [VariableReferences], [VariableResolver], [QualifiedName], [UnknownNameErrors], [RegTypeNames],
-/// [ObjectNameReader], [TextSearchLookup], [Collations].
+/// [VariableReferences], [VariableResolver], [VariableAnswers], [QualifiedName],
+/// [UnknownNameErrors], [RegTypeNames], [ObjectNameReader], [TextSearchLookup], [Collations].
 ///
 /// **Types and casts:** [TypeResolver], [TypeModifiers], [TypeCatalog], [CommonType], [Coercions],
 /// [CoercionPath], [CoercionMode], [RowCoercion].
