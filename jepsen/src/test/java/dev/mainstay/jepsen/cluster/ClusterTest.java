@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterTest {
 
-    /// What an idle node may take of a small machine.
+    /// What a node may take of a small machine right after its start.
     private static final long IDLE_BYTES_MAX = 350L << 20;
 
     @Test
