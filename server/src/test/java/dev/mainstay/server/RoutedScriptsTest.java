@@ -125,6 +125,8 @@ class RoutedScriptsTest {
                           primary key (v, id));
                         create table random_key (id uuid primary key default gen_random_uuid(), v int);
                         create table child (id serial primary key, account int references account);
+                        create table late_child (a int references account initially deferred,
+                          b text references account (name) initially deferred);
                         create table part (id serial, v int, primary key (id, v)) partition by list (v);
                         create table part_1 partition of part for values in (1);
                         create table part_2 partition of part default;
@@ -256,6 +258,15 @@ class RoutedScriptsTest {
             var key = "select set_config('ha.idempotency_key', gen_random_uuid()::text, true)";
             try (var session = connect(following(), "")) {
                 assertTakes(session, 2, List.of("begin", key, UPDATE), "commit");
+            }
+        }
+
+        @Test
+        void throughAFollower_allDeferredForeignKeysTogetherAddOneToACommit() throws Exception {
+            var insert =
+                    "insert into late_child select i, 'a' || i + 50 from generate_series(1, 40) i";
+            try (var session = connect(following(), "")) {
+                assertTakes(session, 3, List.of("begin", insert), "commit");
             }
         }
 

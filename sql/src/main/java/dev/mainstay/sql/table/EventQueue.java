@@ -39,7 +39,16 @@ final class EventQueue {
     /// @param layout the table that was written
     record Identity(Kind kind, int oid, TableLayout layout) {}
 
-    record Action(Identity identity, Consumer<@Nullable Object[]> body) {}
+    /// @param locks used if the action is deferred
+    record Action(
+            Identity identity,
+            Consumer<@Nullable Object[]> body,
+            DeferredChecks.@Nullable PredictedLocks locks) {
+
+        Action(Identity identity, Consumer<@Nullable Object[]> body) {
+            this(identity, body, null);
+        }
+    }
 
     /// The events that wait for the end of the transaction.
     record DeferredLog(RowStore rows) implements DeferredChecks.Log {

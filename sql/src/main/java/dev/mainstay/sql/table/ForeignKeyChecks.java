@@ -176,7 +176,11 @@ final class ForeignKeyChecks {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
             var identity = new Identity(Kind.PARENT_CHECK, constraint.oid(), layout);
-            var check = new Action(identity, key -> checkParent(constraint, layout, key));
+            var check =
+                    new Action(
+                            identity,
+                            key -> checkParent(constraint, layout, key),
+                            (key, locks) -> parents.predictLock(constraint, layout, key, locks));
             queueCheck(constraint, layout.table().oid(), check, values);
         }
     }
@@ -361,14 +365,14 @@ final class ForeignKeyChecks {
                         parents.clearCache();
                         check.body().accept(arguments);
                     };
-            defer(check.identity(), table, anew, key);
+            defer(check, table, anew, key);
         } else {
             events.add(check, key);
         }
     }
 
     private void defer(
-            Identity identity,
+            Action action,
             int table,
             Consumer<@Nullable Object[]> body,
             @Nullable Object[] arguments) {
@@ -377,7 +381,8 @@ final class ForeignKeyChecks {
             // The transaction would keep this statement's check for all later events.
             return;
         }
-        var check = new DeferredChecks.Check(identity.oid(), table, body);
+        var identity = action.identity();
+        var check = new DeferredChecks.Check(identity.oid(), table, body, action.locks());
         transaction
                 .deferred()
                 .add(
@@ -437,7 +442,7 @@ final class ForeignKeyChecks {
                             call.body().accept(rows);
                         }
                     };
-            defer(call.identity(), table.oid(), unlessDropped, arguments);
+            defer(call, table.oid(), unlessDropped, arguments);
         } else {
             // The table must not be altered until then, even if the statement does not name it.
             execution.transaction().tables().beginWriting(this, table.oid());

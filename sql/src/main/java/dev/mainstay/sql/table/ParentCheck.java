@@ -13,12 +13,14 @@ import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.StoredValue;
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -168,6 +170,32 @@ final class ParentCheck {
             remember(entry);
         } else {
             check.run();
+        }
+    }
+
+    /// Adds the lock that [#check] would take now. The parent's table may not be locked yet, so a
+    /// partitioned one is left out: finding its partition takes a lock.
+    void predictLock(
+            Constraint constraint,
+            TableLayout child,
+            @Nullable Object[] values,
+            List<LockRequest> locks) {
+        var current = keys.currentTables.find(child.table().oid(), constraint);
+        if (current == null) {
+            return;
+        }
+        var catalog = keys.currentTables.catalog();
+        var parent = catalog.relation(ForeignKeyChecks.foreign(current).table());
+        if (parent != null
+                && !parent.isPartitioned()
+                && locate(current.constraint(), child, parent, values)
+                        instanceof Sought(var layout, var index, var entry)) {
+            var transaction = execution.transaction();
+            var found = transaction.getNewest(entry);
+            if (found != null) {
+                var row = owner(layout, index, entry, found);
+                transaction.prefetch.add(row, RowLockMode.KEY_SHARE, locks);
+            }
         }
     }
 

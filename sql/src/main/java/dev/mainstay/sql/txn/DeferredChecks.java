@@ -1,14 +1,19 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// The log only grows, and the queue is a list of its segments.
 public final class DeferredChecks {
 
+    /// The most events whose locks are prefetched in one round trip.
+    private static final int BATCH_MAX = Thresholds.of(200, 3);
+
+    private final LockPrefetch prefetch;
+
     /// One instance of each check, so that events keep no statement alive but the first.
     private final Map<Object, Check> checks = new HashMap<>();
 
@@ -29,7 +39,15 @@ public final class DeferredChecks {
     /// What runs for each event of one constraint or trigger.
     ///
     /// @param table a table that must not be altered until the check has run; 0 for none
-    public record Check(int constraint, int table, Consumer<@Nullable Object[]> action) {}
+    /// @param locks null if the action's locks cannot be predicted
+    public record Check(
+            int constraint,
+            int table,
+            Consumer<@Nullable Object[]> action,
+            @Nullable PredictedLocks locks) {}
+
+    /// Adds the row locks that a check will probably take to a list. It takes no lock itself.
+    public interface PredictedLocks extends BiConsumer<@Nullable Object[], List<LockRequest>> {}
 
     /// Rows in the order of their addition.
     public interface Log {
@@ -53,6 +71,10 @@ public final class DeferredChecks {
     ///
     /// @param tables the tables of these events and of all events before them
     record Segment(long from, long to, Set<Integer> tables, @Nullable Segment before) {}
+
+    DeferredChecks(LockPrefetch prefetch) {
+        this.prefetch = prefetch;
+    }
 
     /// Queues a check to run just before the commit, or when the constraint becomes immediate.
     /// Rolling back to an earlier savepoint discards it.
@@ -129,13 +151,7 @@ public final class DeferredChecks {
         while (now.newest != null) {
             rounds.add(now.newest);
             now = new State(null, now.named, now.all);
-            forEach(
-                    rounds.getLast(),
-                    event -> {
-                        if (constraints == null || constraints.contains(check(event).constraint)) {
-                            check(event).action.accept(Arrays.copyOf(event, event.length - 1));
-                        }
-                    });
+            runRound(rounds.getLast(), constraints);
         }
         if (constraints != null) {
             Consumer<@Nullable Object[]> keep =
@@ -146,6 +162,49 @@ public final class DeferredChecks {
                     };
             rounds.forEach(round -> forEach(round, keep));
         }
+    }
+
+    /// Runs events in their order. If another node grants the locks, consecutive events with
+    /// predictable locks run in batches.
+    private void runRound(Segment round, @Nullable Collection<Integer> constraints) {
+        var batch = new ArrayList<@Nullable Object[]>();
+        boolean isRemote = prefetch.isUseful();
+        forEach(
+                round,
+                event -> {
+                    var check = check(event);
+                    if (constraints != null && !constraints.contains(check.constraint)) {
+                        return;
+                    }
+                    batch.add(event);
+                    if (!isRemote || check.locks == null || batch.size() == BATCH_MAX) {
+                        runBatch(batch);
+                    }
+                });
+        runBatch(batch);
+    }
+
+    /// Runs the events, and empties the list.
+    private void runBatch(List<@Nullable Object[]> events) {
+        if (events.size() > 1 && prefetch.wantsReadAhead()) {
+            var requests = new ArrayList<LockRequest>();
+            for (var event : events) {
+                var locks = check(event).locks;
+                if (locks != null) {
+                    locks.accept(arguments(event), requests);
+                }
+            }
+            var distinct = requests.stream().distinct().toList();
+            if (distinct.size() > 1) {
+                var _ = prefetch.fetch(distinct, 0);
+            }
+        }
+        events.forEach(event -> check(event).action.accept(arguments(event)));
+        events.clear();
+    }
+
+    private static @Nullable Object[] arguments(@Nullable Object[] event) {
+        return Arrays.copyOf(event, event.length - 1);
     }
 
     /// Visits the events of a segment and of those before it, oldest first.

@@ -53,7 +53,7 @@ public final class Transaction {
     private final TablesInUse tables;
 
     public final WriteCounts written = new WriteCounts();
-    private final DeferredChecks deferred = new DeferredChecks();
+    private final DeferredChecks deferred;
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
     private final KeyLocks keyLocks;
     public final LockPrefetch prefetch;
@@ -100,6 +100,7 @@ public final class Transaction {
         tables = new TablesInUse(this, store, readSet);
         keyLocks = new KeyLocks(this, store);
         prefetch = new LockPrefetch(this, store);
+        deferred = new DeferredChecks(prefetch);
         moves = new RowMoves(this, store, privateRanges, temp, collectionLimit());
         reusedKeys = new ReusedKeys(store);
         savepoints = new Savepoints(this);
