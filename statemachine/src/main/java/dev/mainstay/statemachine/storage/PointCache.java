@@ -111,15 +111,9 @@ final class PointCache {
     }
 
     static int hash(byte[] key, int bits) {
-        return hash(key, 0, bits);
-    }
-
-    /// @param ignored the bits of the last byte that do not count
-    static int hash(byte[] key, int ignored, int bits) {
         // Arrays.hashCode would give many neighbouring integer keys the same hash.
         int hash = 0;
-        for (int i = 0; i < key.length; i++) {
-            int part = i == key.length - 1 ? key[i] & ~ignored : key[i];
+        for (byte part : key) {
             hash = (hash + part) * 0x9E3779B1;
         }
         return hash >>> (Integer.SIZE - bits);

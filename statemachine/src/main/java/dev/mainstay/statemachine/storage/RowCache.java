@@ -3,7 +3,6 @@ package dev.mainstay.statemachine.storage;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import dev.mainstay.support.Deadline;
 import java.lang.ref.SoftReference;
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,7 +12,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -48,11 +46,6 @@ public final class RowCache {
     /// A page's bounds, its objects and its entry in the map.
     private static final int PAGE_OVERHEAD = 400;
 
-    private static final int HINT_BITS = Thresholds.of(16, 2);
-
-    /// Keys that differ only in these bits of their last byte share a hint.
-    private static final int NEIGHBOURS = 0x1F;
-
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final Duration SWEEP = Duration.ofSeconds(1);
 
@@ -71,12 +64,6 @@ public final class RowCache {
 
     private final ConcurrentSkipListMap<byte[], Page> pages =
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
-
-    /// The page that a key or one of its neighbours was last found in. A search of `pages` takes
-    /// longer than the read of a row, because each step waits for memory.
-    private final AtomicReferenceArray<@Nullable WeakReference<Page>> hints =
-            new AtomicReferenceArray<>(1 << HINT_BITS);
-
     private final RecentWrites recent = new RecentWrites();
     private final Lock writeLock;
     private final LongSupplier newestSequence;
@@ -110,8 +97,6 @@ public final class RowCache {
         /// The page's share of [RowCache#BYTES]; negative once the page is removed.
         private final AtomicInteger counted;
 
-        private final WeakReference<Page> hint = new WeakReference<>(this);
-
         private Page(byte[] from, byte[] to, long since, int weight) {
             this.from = from;
             this.to = to;
@@ -123,10 +108,6 @@ public final class RowCache {
         @Nullable PackedRows rows() {
             var reference = rows;
             return reference == null ? null : reference.get();
-        }
-
-        private boolean covers(byte[] key) {
-            return !isBefore(key, from) && isBefore(key, to);
         }
 
         /// Like [#rows], and notes that the page is in use.
@@ -177,21 +158,8 @@ public final class RowCache {
 
     /// Returns the page that covers the key, or null.
     @Nullable Page pageOf(byte[] key) {
-        if (pages.isEmpty()) {
-            return null;
-        }
-        int slot = PointCache.hash(key, NEIGHBOURS, HINT_BITS);
-        var hint = hints.get(slot);
-        var page = hint == null ? null : hint.get();
-        if (page != null && page.counted.get() > 0 && page.covers(key)) {
-            return page;
-        }
-        var entry = pages.floorEntry(key);
-        if (entry == null || !isBefore(key, entry.getValue().to)) {
-            return null;
-        }
-        hints.lazySet(slot, entry.getValue().hint);
-        return entry.getValue();
+        var entry = pages.isEmpty() ? null : pages.floorEntry(key);
+        return entry != null && isBefore(key, entry.getValue().to) ? entry.getValue() : null;
     }
 
     /// Like [#pageOf], and notes that a scan uses the page.
@@ -359,9 +327,9 @@ public final class RowCache {
     }
 
     private void remove(Page page) {
-        // Hints must stop leading readers to the page before the writer can miss it.
-        BYTES.addAndGet(-Math.max(0, page.counted.getAndSet(Integer.MIN_VALUE / 2)));
-        pages.remove(page.from, page);
+        if (pages.remove(page.from, page)) {
+            BYTES.addAndGet(-page.counted.getAndSet(Integer.MIN_VALUE / 2));
+        }
     }
 
     private void clear() {
