@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.plan.tree.EntryUse;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -53,9 +55,42 @@ final class FastPath {
             return null;
         }
         var primary = table.rowIndex();
-        return primary == null || KeyVersions.isOutdated(primary, context.catalog())
-                ? null
-                : new FastPath(query, context, table, entry.alias()).plan(primary);
+        var plan =
+                primary == null || KeyVersions.isOutdated(primary, context.catalog())
+                        ? null
+                        : new FastPath(query, context, table, entry.alias()).plan(primary);
+        return plan == null || hasFailingConstant(query, context) ? null : plan;
+    }
+
+    /// Returns whether a built-in call on constants fails, as the cast of too long a text does. The
+    /// full planner raises that error even if no row matches, unless the call is never reached.
+    private static boolean hasFailingConstant(Query query, PlanContext context) {
+        try {
+            QueryTree.each(query, expression -> foldCalls(expression, context));
+            return false;
+        } catch (SqlException e) {
+            if (e.isInterrupt()) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    private static void foldCalls(Expr expression, PlanContext context) {
+        boolean isConstantCall =
+                ExprTree.function(expression) != 0
+                        && !ExprTree.contains(
+                                expression,
+                                part ->
+                                        part instanceof Expr.Var
+                                                || part instanceof Expr.Param
+                                                || part instanceof Expr.CaseValue
+                                                || context.catalog()
+                                                                .routine(ExprTree.function(part))
+                                                        != null);
+        if (!isConstantCall || context.fold(expression) == null) {
+            ExprTree.each(expression, part -> foldCalls(part, context));
+        }
     }
 
     private static boolean isPlain(Query query) {
