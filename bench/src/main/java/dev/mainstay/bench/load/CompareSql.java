@@ -98,6 +98,9 @@ public final class CompareSql {
                     hasZones(options) ? zones.start(product) : SqlSystem.start(product, options);
             systems.add(Math.max(0, systems.size() - 1), system);
         }
+        for (var system : systems) {
+            system.awaitWarmup();
+        }
         var leases = options.text("read-leases");
         if (!leases.isEmpty()) {
             var _ =

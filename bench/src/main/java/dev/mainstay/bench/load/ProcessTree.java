@@ -37,6 +37,22 @@ record ProcessTree(long pid) {
         }
     }
 
+    /// Returns whether the process has a thread with this name.
+    boolean hasThread(String name) throws IOException {
+        try (var threads = Files.newDirectoryStream(Path.of("/proc", "" + pid, "task"))) {
+            for (var thread : threads) {
+                try {
+                    if (Files.readString(thread.resolve("comm")).strip().equals(name)) {
+                        return true;
+                    }
+                } catch (IOException _) {
+                    // The thread has ended.
+                }
+            }
+        }
+        return false;
+    }
+
     private long ticksOfLiveChildren() {
         long sum = 0;
         for (var child : ProcessHandle.of(pid).stream().flatMap(ProcessHandle::children).toList()) {

@@ -4,6 +4,7 @@ import dev.mainstay.jepsen.cluster.Clusters;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.support.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ record SqlSystem(
     static final List<String> POSTGRES_SETTINGS =
             List.of("shared_buffers=512MB", "max_wal_size=4GB");
 
+    private static final Duration WARMUP_MAX = Duration.ofMinutes(15);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration IDLE_CPU_PER_POLL = Duration.ofMillis(20);
 
@@ -83,6 +85,19 @@ record SqlSystem(
             sum = sum.plus(server.cpu());
         }
         return sum;
+    }
+
+    /// Waits for the end of the warm-up that idle nodes run, which would otherwise go on during the
+    /// rounds of any system.
+    void awaitWarmup() throws IOException, InterruptedException {
+        var deadline = Deadline.in(WARMUP_MAX);
+        for (var server : servers) {
+            while (isJava && server.hasThread("warmup")) {
+                if (!deadline.sleep(Duration.ofSeconds(1))) {
+                    throw new IOException(name + " does not end its warm-up: is the machine busy?");
+                }
+            }
+        }
     }
 
     /// Waits until the servers use little processor time, but not longer than `limit`.
