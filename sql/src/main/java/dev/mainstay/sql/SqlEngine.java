@@ -304,10 +304,8 @@ public final class SqlEngine implements Engine {
         @Nullable Object[] arguments = planned.arguments(given);
         var plan = planner.planToRun(planned, arguments, work);
         var execution = execution(arguments, work);
-        if (!plan.isReadOnly()
-                && work.transaction().prefetch.isUseful()
-                && EarlyEvaluation.allowsReadAhead(plan)) {
-            execution.prefetchLocks();
+        if (!plan.isReadOnly() && work.transaction().prefetch.isUseful()) {
+            execution.prefetchLocks(() -> EarlyEvaluation.allowsReadAhead(plan));
         }
         try {
             var rows =

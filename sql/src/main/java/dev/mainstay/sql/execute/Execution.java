@@ -21,6 +21,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ public final class Execution implements AutoCloseable {
     private int steps;
 
     private boolean areArgumentsVariable;
-    private boolean prefetchesLocks;
+    private BooleanSupplier prefetchesLocks = () -> false;
 
     /// @param transaction null only if no table is read
     /// @param arguments the values of `$1`, `$2` and so on
@@ -192,12 +193,14 @@ public final class Execution implements AutoCloseable {
     }
 
     /// Lets the steps that lock rows read their input ahead, and ask for many locks at a time.
-    public void prefetchLocks() {
-        prefetchesLocks = true;
+    ///
+    /// @param isAllowed is asked only by such a step
+    public void prefetchLocks(BooleanSupplier isAllowed) {
+        prefetchesLocks = isAllowed;
     }
 
     public boolean prefetchesLocks() {
-        return prefetchesLocks;
+        return prefetchesLocks.getAsBoolean();
     }
 
     /// Returns an execution parameter: a value that a step passes to the steps below it.

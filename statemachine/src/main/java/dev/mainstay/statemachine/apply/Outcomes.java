@@ -10,6 +10,7 @@ import dev.mainstay.statemachine.mvcc.OutcomeRow;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +22,22 @@ import org.jspecify.annotations.Nullable;
 /// - A row below the outcome floor counts as deleted, whether or not this member has collected it.
 ///   The other rows of node-generated ids never overlap, so an id can only be in the last row that
 ///   starts at or before it.
-/// - A node-generated id whose counter exceeds every stored counter of its incarnation cannot be
-///   stored. That is the only conclusion drawn from memory.
+/// - A node-generated id whose counter exceeds every stored counter of its incarnation and its slot
+///   cannot be stored. That is the only conclusion drawn from memory.
 public final class Outcomes {
 
     private static final long COUNTER_MASK = (1L << TxnId.COUNTER_BITS) - 1;
     private static final int INCARNATIONS_MAX = 1024;
     private static final long NONE = -1;
 
+    /// Transactions commit in about the order of their ids, but a node often takes an id long
+    /// before the commit. Counters that differ by less than this fall into different slots.
+    private static final int SLOTS = 256;
+
     private final ByteReader rows;
 
-    /// Per incarnation, the greatest counter stored, or [#NONE].
-    private final TreeMap<Long, Long> greatest = new TreeMap<>();
+    /// Per incarnation and slot, a counter that no stored one exceeds, or [#NONE].
+    private final TreeMap<Long, long[]> greatest = new TreeMap<>();
 
     /// Verdicts of the entry that is being applied.
     private final TreeMap<TxnId, byte[]> fresh = new TreeMap<>();
@@ -43,15 +48,16 @@ public final class Outcomes {
 
     /// Looks up a transaction's verdict in a snapshot. Runs on any thread.
     public static @Nullable Verdict stored(ByteReader rows, TxnId id, long floor) {
-        return new Outcomes(rows).find(id, floor);
+        var verdict = new Outcomes(rows).read(id, floor);
+        return verdict == null ? null : VerdictCodec.decode(verdict);
     }
 
     /// Returns the verdict for `id`, or null. Verdicts older than revision `floor` count as
     /// forgotten.
     @Nullable Verdict find(TxnId id, long floor) {
         var verdict = fresh.get(id);
-        if (verdict == null) {
-            verdict = id.isNodeGenerated() ? storedByNode(id, floor) : storedByClient(id, floor);
+        if (verdict == null && (!id.isNodeGenerated() || mayBeStored(id, floor))) {
+            verdict = read(id, floor);
         }
         return verdict == null ? null : VerdictCodec.decode(verdict);
     }
@@ -83,9 +89,9 @@ public final class Outcomes {
     /// Updates the cached counters after the batch was written.
     void settle() {
         for (var id : fresh.keySet()) {
-            if (id.isNodeGenerated()) {
-                greatest.computeIfPresent(
-                        incarnation(id), (_, counter) -> Math.max(counter, counter(id)));
+            var counters = id.isNodeGenerated() ? greatest.get(incarnation(id)) : null;
+            if (counters != null) {
+                counters[slot(id)] = Math.max(counters[slot(id)], counter(id));
             }
         }
         fresh.clear();
@@ -99,15 +105,22 @@ public final class Outcomes {
         fresh.clear();
     }
 
-    private byte @Nullable [] storedByNode(TxnId id, long floor) {
-        var known = greatest.get(incarnation(id));
-        if (known == null) {
+    private boolean mayBeStored(TxnId id, long floor) {
+        var counters = greatest.get(incarnation(id));
+        if (counters == null) {
             var last = lastRow(new TxnId(0, id.low() | COUNTER_MASK), floor);
-            known = last == null ? NONE : (last.first & COUNTER_MASK) + last.row.count() - 1;
-            greatest.put(incarnation(id), known);
+            counters = new long[SLOTS];
+            Arrays.fill(
+                    counters,
+                    last == null ? NONE : (last.first & COUNTER_MASK) + last.row.count() - 1);
+            greatest.put(incarnation(id), counters);
         }
-        if (counter(id) > known) {
-            return null;
+        return counter(id) <= counters[slot(id)];
+    }
+
+    private byte @Nullable [] read(TxnId id, long floor) {
+        if (!id.isNodeGenerated()) {
+            return storedByClient(id, floor);
         }
         var last = lastRow(id, floor);
         return last == null ? null : last.row.verdict(id.low() - last.first);
@@ -147,6 +160,10 @@ public final class Outcomes {
 
     private static long counter(TxnId id) {
         return id.low() & COUNTER_MASK;
+    }
+
+    private static int slot(TxnId id) {
+        return (int) (counter(id) % SLOTS);
     }
 
     private static byte[] key(TxnId id) {
