@@ -55,7 +55,7 @@ final class ExpressionAnalyzer {
             case AConst(var value, _) -> scope.analysis.literals.of(value, location);
             case Expression.ColumnRef reference -> ColumnReferences.analyze(scope, reference);
             case Expression.ParamRef(int number, _) ->
-                    scope.analysis.parameters.reference(number, location);
+                    VariableReferences.parameter(scope, number, location);
             case AExpr operation -> ComparisonAnalyzer.analyze(scope, operation);
             case Expression.TypeCast cast -> ArrayAndFieldAnalyzer.cast(scope, cast);
             case Expression.CollateClause collate -> collate(scope, collate);

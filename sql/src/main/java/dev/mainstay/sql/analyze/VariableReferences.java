@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,22 @@ final class VariableReferences {
                         "column reference \"" + String.join(".", names) + "\" is ambiguous")
                 .withDetail("It could refer to either a PL/pgSQL variable or a table column.")
                 .at(location);
+    }
+
+    /// Resolves `$1` and the like. A client's statement may use parameters that it has not declared.
+    /// A routine may not, since its other variables have the numbers behind its parameters.
+    static Expr parameter(QueryScope scope, int number, int location) {
+        var variables = scope.analysis.context.variables();
+        var declared = scope.analysis.context.parameterTypes();
+        if (variables == null || (declared != null && number > 0 && number <= declared.size())) {
+            return scope.analysis.parameters.reference(number, location);
+        }
+        // A function with a polymorphic result has the variable `$0`.
+        var variable = variables.find(List.of("$" + number));
+        if (variable == null) {
+            throw StatementErrors.noParameter(number).at(location);
+        }
+        return value(variable, location);
     }
 
     /// Returns the row that `variable.*` expands, or null if the names refer to no variable.

@@ -7,7 +7,6 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
@@ -42,7 +41,7 @@ final class SqlBodyCheck {
         for (var command : body.statements()) {
             last =
                     command.statement().stmt() instanceof PreparableStmt statement
-                            ? analyze(statement)
+                            ? analyzer().analyze(statement)
                             : null;
         }
         if (signature.result() == Oids.VOID) {
@@ -54,16 +53,6 @@ final class SqlBodyCheck {
                     "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
         }
         check(targets);
-    }
-
-    private Query analyze(PreparableStmt statement) {
-        var analyzer = analyzer();
-        var query = analyzer.analyze(statement);
-        int count = analyzer.parameterTypes().size();
-        if (count > body.code().parameterTypes().size()) {
-            throw StatementErrors.noParameter(count);
-        }
-        return query;
     }
 
     private Analyzer analyzer() {
