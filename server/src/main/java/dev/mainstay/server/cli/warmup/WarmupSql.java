@@ -59,7 +59,7 @@ final class WarmupSql {
                 for (int round = 0; round < ROUNDS; round++) {
                     transactions.runRound();
                 }
-                transactions.dropTables();
+                transactions.dropObjects();
             } catch (WireClient.StatementFailure _) {
                 // The clients may be within transactions now. The cache merely lacks some classes.
                 return;

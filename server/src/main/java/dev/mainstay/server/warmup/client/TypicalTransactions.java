@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /// The short transactions that most applications run: reads, updates, inserts and deletes by key,
-/// prepared and as text, and now and then a wait for a row. Belongs to one thread.
+/// prepared and as text, a function and a trigger, and now and then a wait for a row. Belongs to one
+/// thread.
 ///
 /// The JVM compiles only the branches that it has seen taken, and compiles a method again when a
 /// client takes another. So the mix aims at variety on the common path, not at rare features.
@@ -35,6 +36,34 @@ public final class TypicalTransactions {
                             .formatted(ACCOUNTS),
                     "ANALYZE branch, account");
 
+    private static final List<String> ROUTINES =
+            List.of(
+                    """
+                    CREATE FUNCTION check_event() RETURNS trigger LANGUAGE plpgsql AS $$
+                    BEGIN
+                        IF TG_OP = 'INSERT' AND NEW.price IS NOT NULL THEN
+                            NEW.made := now();
+                        END IF;
+                        RETURN NEW;
+                    END $$
+                    """,
+                    "CREATE TRIGGER check_event BEFORE INSERT ON event"
+                            + " FOR EACH ROW EXECUTE FUNCTION check_event()",
+                    """
+                    CREATE FUNCTION deposit(target int, amount int) RETURNS int LANGUAGE plpgsql AS $$
+                    DECLARE
+                        total int;
+                    BEGIN
+                        SELECT balance INTO total FROM account WHERE id = target;
+                        IF NOT FOUND THEN
+                            RAISE EXCEPTION 'no account %', target;
+                        END IF;
+                        total := total + amount;
+                        UPDATE account SET balance = total WHERE id = target;
+                        RETURN total;
+                    END $$
+                    """);
+
     private static final String UPDATE_ACCOUNT =
             "UPDATE account SET balance = balance + $1 WHERE id = $2";
     private static final String UPDATE_BRANCH =
@@ -49,11 +78,14 @@ public final class TypicalTransactions {
     private final Random random = new Random(1);
     private int rounds;
 
-    /// Creates the tables.
+    /// Creates the tables and the routines.
     public TypicalTransactions(WireClient first, WireClient second) throws IOException {
         this.first = first;
         this.second = second;
         for (var statement : TABLES) {
+            first.query(statement);
+        }
+        for (var statement : ROUTINES) {
             first.query(statement);
         }
     }
@@ -111,6 +143,7 @@ public final class TypicalTransactions {
                 rounds % BRANCHES,
                 "event " + rounds,
                 anyAmount() + ".95");
+        second.execute("SELECT deposit($1, $2)", anyAccount(), anyAmount());
         second.execute("SELECT * FROM branch WHERE id = $1 FOR UPDATE", anyBranch());
         second.execute("DELETE FROM event WHERE id = $1", rounds - EVENTS);
         second.execute("COMMIT");
@@ -128,7 +161,8 @@ public final class TypicalTransactions {
         return random.nextInt(-5_000, 5_000);
     }
 
-    public void dropTables() throws IOException {
+    public void dropObjects() throws IOException {
         first.query("DROP TABLE branch, account, transfer, event");
+        first.query("DROP FUNCTION check_event, deposit");
     }
 }
