@@ -48,8 +48,9 @@ final class VariableReferences {
                 .at(location);
     }
 
-    /// Resolves `$1` and the like. A client's statement may use parameters that it has not declared.
-    /// A routine may not, since its other variables have the numbers behind its parameters.
+    /// Resolves `$1` and the like. A client's statement may use parameters that it has not
+    /// declared. A routine may not, since its other variables have the numbers behind its
+    /// parameters.
     static Expr parameter(QueryScope scope, int number, int location) {
         var variables = scope.analysis.context.variables();
         var declared = scope.analysis.context.parameterTypes();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /// The short transactions that most applications run: reads, updates, inserts and deletes by key,
-/// prepared and as text, a function and a trigger, and now and then a wait for a row. Belongs to one
-/// thread.
+/// prepared and as text, a function and a trigger, and now and then a wait for a row. Belongs to
+/// one thread.
 ///
 /// The JVM compiles only the branches that it has seen taken, and compiles a method again when a
 /// client takes another. So the mix aims at variety on the common path, not at rare features.
