@@ -430,6 +430,8 @@ class StrictReadsTest {
     void throughAFollower_aFixedSnapshotHasNoLaterValueThanItsFirstInsert() {
         here.setStandby(true);
         there.setStandby(false);
+        changeThere("select nextval('s')");
+        ask("select v from t");
         there.setCounting(request -> {
             var answer = serverThere.engine().serveSequenceRequest(request);
             changeThere("update t set v = nextval('s')");
@@ -439,6 +441,22 @@ class StrictReadsTest {
         ask("insert into plain values (nextval('s'))");
 
         assertThat(ask("select v < currval('s') from t")).startsWith("t\n");
+    }
+
+    @Test
+    void throughAFollower_aFixedSnapshotSkipsNoValue_whileOthersCommit() {
+        here.setStandby(true);
+        there.setStandby(false);
+        changeThere("select nextval('s')");
+        there.setCounting(request -> {
+            changeThere("update t set v = v + 1");
+            var answer = serverThere.engine().serveSequenceRequest(request);
+            changeThere("update t set v = v + 1");
+            return answer;
+        });
+        ask("begin isolation level repeatable read");
+
+        assertThat(ask("insert into plain values (nextval('s')) returning a")).contains("2\n");
     }
 
     @Test

@@ -39,7 +39,11 @@ public final class SequenceAllocator {
     /// @param epoch that of the statement's catalog
     long assumeNext(Relation relation, Transaction transaction, long epoch) {
         var sequence = SequenceDefinition.of(relation);
-        var request = new SequenceRequest(Kind.NEXT_AHEAD, sequence, epoch, false);
+        long revision = transaction.snapshots().view().position().revision();
+        var request =
+                transaction.dryRun.fixesSnapshot()
+                        ? new SequenceRequest(Kind.NEXT_AT_REVISION, sequence, revision, false)
+                        : new SequenceRequest(Kind.NEXT_AHEAD, sequence, epoch, false);
         var stored = transaction.getNewest(TableLayout.prefix(sequence.storage()));
         long end = SequenceStore.stored(sequence, stored).last();
         return transaction.dryRun.assumeDraw(
@@ -80,30 +84,41 @@ public final class SequenceAllocator {
             throw new LockOwner.LostException();
         }
         var request = SequenceRequest.decode(question);
-        return request.kind() == Kind.NEXT_AHEAD ? drawAhead(request) : execute(request).encode();
+        return switch (request.kind()) {
+            case NEXT_AHEAD, NEXT_AT_REVISION -> drawAhead(request);
+            case NEXT, SET, LOOK -> execute(request).encode();
+        };
     }
 
-    /// Draws for a statement that has not run yet, unless its catalog is out of date: it may have
-    /// lost a privilege. Returns no bytes if nothing was drawn.
+    /// Draws for a statement that has not run yet. Returns no bytes if nothing was drawn.
     private byte[] drawAhead(SequenceRequest request) {
         var replica = transactions.store();
         replica.catchUp();
-        if (ReadSet.revision(replica.record(Keyspace.CATALOG_EPOCH.bytes())) != request.value()) {
-            return new byte[0];
-        }
         try (var before = replica.open()) {
-            return new LockBatch.Drawn(execute(request).last(), before.position().revision())
-                    .encode();
+            long revision = before.position().revision();
+            return willBeUsed(request, revision)
+                    ? new LockBatch.Drawn(execute(request).last(), revision).encode()
+                    : new byte[0];
         } catch (SqlException _) {
             // The statement meets the error when it draws.
             return new byte[0];
         }
     }
 
+    /// A statement with an outdated catalog may have lost a privilege. A statement that fixes its
+    /// snapshot drops the value after any commit, even that of a new block of the sequence.
+    private boolean willBeUsed(SequenceRequest request, long revision) {
+        if (request.kind() == Kind.NEXT_AT_REVISION) {
+            return revision == request.value() && store.reserved(request.counted()) > 0;
+        }
+        var epoch = transactions.store().record(Keyspace.CATALOG_EPOCH.bytes());
+        return ReadSet.revision(epoch) == request.value();
+    }
+
     private Answer execute(SequenceRequest question) {
         var target = question.counted();
         return switch (question.kind()) {
-            case NEXT, NEXT_AHEAD -> new Answer(store.next(target), true, 0);
+            case NEXT, NEXT_AHEAD, NEXT_AT_REVISION -> new Answer(store.next(target), true, 0);
             case SET -> {
                 store.set(target, question.value(), question.isCalled());
                 yield new Answer(question.value(), question.isCalled(), 0);

@@ -16,6 +16,9 @@ record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolea
         /// Like NEXT, within a `LockBatch`, if the catalog still has the epoch in `value`.
         NEXT_AHEAD('a'),
 
+        /// Like NEXT_AHEAD, if the store still has the revision in `value`, and drawing keeps it.
+        NEXT_AT_REVISION('r'),
+
         SET('s'),
         LOOK('l');
 

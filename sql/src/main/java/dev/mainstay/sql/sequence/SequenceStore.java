@@ -60,11 +60,10 @@ final class SequenceStore {
     }
 
     long next(SequenceDefinition target) {
-        var sequence = target.definition();
         var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
         synchronized (block) {
             long term = transactions.store().term();
-            if (block.left == 0 || block.term != term || !sequence.equals(block.definition)) {
+            if (!isUsable(block, target, term)) {
                 block.term = term;
                 reserve(target, block);
             }
@@ -77,6 +76,10 @@ final class SequenceStore {
             block.left--;
             return next.last();
         }
+    }
+
+    private static boolean isUsable(Block block, SequenceDefinition target, long term) {
+        return block.left > 0 && block.term == term && target.definition().equals(block.definition);
     }
 
     /// Returns the position after one more value. Fails with 2200H at the sequence's limit.
@@ -249,7 +252,7 @@ final class SequenceStore {
             return 0;
         }
         synchronized (block) {
-            return block.left;
+            return isUsable(block, target, transactions.store().term()) ? block.left : 0;
         }
     }
 }

@@ -43,6 +43,7 @@ public final class DryRun {
     /// The snapshot of the dry run under READ COMMITTED; else null.
     private @Nullable ReadView replaced;
 
+    private boolean fixesSnapshot;
     private boolean hasScanned;
     private boolean hasReadUnlocked;
     private final List<LockBatch.Draw> draws = new ArrayList<>(0);
@@ -75,8 +76,9 @@ public final class DryRun {
     }
 
     /// Makes the dry run. `statement` must roll its own work back, and must not fail.
-
-    Prediction run(Runnable statement) {
+    ///
+    /// @param isSnapshotNew false if the statement keeps the snapshot of an earlier one
+    Prediction run(Runnable statement, boolean isSnapshotNew) {
         end();
         transaction.locks.releasePrefetched();
         var assumed = new AssumedLocks();
@@ -86,6 +88,7 @@ public final class DryRun {
                 transaction.isolation() == Isolation.READ_COMMITTED
                         ? transaction.snapshots().view()
                         : null;
+        fixesSnapshot = isSnapshotNew && replaced == null;
         hasScanned = false;
         hasReadUnlocked = false;
         draws.clear();
@@ -107,6 +110,11 @@ public final class DryRun {
         }
     }
 
+    /// Whether the real run takes the snapshot that REPEATABLE READ or SERIALIZABLE keeps.
+    public boolean fixesSnapshot() {
+        return fixesSnapshot;
+    }
+
     boolean hasDrawn() {
         return !drawn.isEmpty();
     }
@@ -115,7 +123,7 @@ public final class DryRun {
     /// A fixed snapshot must not be newer than a value, since it could then show later ones.
     void keep(List<LockBatch.Drawn> values) {
         if (values.isEmpty()
-                || (replaced == null
+                || (fixesSnapshot
                         && transaction.snapshots().view().position().revision()
                                 > values.getFirst().revision())) {
             return;
@@ -186,6 +194,13 @@ public final class DryRun {
     /// Notes that the statement locks a stored row. If the prediction lacks that lock, the row's
     /// last holder may have drawn later values, and the statement must not get earlier ones.
     void noteRowLock(LockRequest request) {
+        var key = request.key().bytes();
+        if (locks != null
+                && draws.stream().anyMatch(draw -> draw.isIn(key))
+                && transaction.store().record(key) != null) {
+            // The leader would put the drawn value into this key, and so lock another row.
+            throw locks.stop();
+        }
         if (!drawn.isEmpty() && !transaction.locks.prefetched().isFree(request)) {
             drawn.clear();
         }

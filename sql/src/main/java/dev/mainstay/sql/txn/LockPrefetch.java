@@ -86,7 +86,7 @@ public final class LockPrefetch {
         var predicted =
                 dryRun == null || !transaction.privateRanges.isEmpty()
                         ? Prediction.NONE
-                        : transaction.dryRun.run(dryRun);
+                        : transaction.dryRun.run(dryRun, isSnapshotNew);
         isPostponed = false;
         var reply = LockBatch.Reply.NONE;
         if (isWorthSending(predicted)) {

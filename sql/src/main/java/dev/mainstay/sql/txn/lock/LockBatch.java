@@ -33,17 +33,23 @@ public record LockBatch(List<LockRequest> requests, int skipUntil, Proof proof, 
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
     public record Draw(int position, byte[] request, long placeholder) {
 
-        /// A mistake here costs only a round trip, since the statement computes its keys itself.
-        private void replace(byte[] key, long value, byte[] result) {
+        /// Whether the leader would find the placeholder in a key.
+        public boolean isIn(byte[] key) {
+            return replace(key, placeholder, key.clone());
+        }
+
+        /// A mistake here changes no key of a row, since the statement computes its keys itself.
+        private boolean replace(byte[] key, long value, byte[] result) {
             for (int width = Long.BYTES; width >= Integer.BYTES; width /= 2) {
                 var sought = keyPart(placeholder, width);
                 for (int at = key.length - width; at > Integer.BYTES; at--) {
                     if (Arrays.equals(key, at, at + width, sought, 0, width)) {
                         System.arraycopy(keyPart(value, width), 0, result, at, width);
-                        return;
+                        return true;
                     }
                 }
             }
+            return false;
         }
 
         private static byte[] keyPart(long value, int width) {

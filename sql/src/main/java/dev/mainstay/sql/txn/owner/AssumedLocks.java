@@ -33,6 +33,11 @@ public final class AssumedLocks {
         return new SqlException(SqlState.QUERY_CANCELED, "the dry run ends here");
     }
 
+    /// Ends the dry run at its next step.
+    void stopSoon() {
+        isStopped = true;
+    }
+
     public void checkNotStopped() {
         if (isStopped) {
             throw stop();

@@ -187,10 +187,13 @@ public final class OwnedLocks {
         return prefetched;
     }
 
-    /// Releases the locks of [#prefetch] that the statement has not taken.
+    /// Releases the locks of [#prefetch] that the statement has not taken. A dry run ends here,
+    /// because the real run would give up whatever is predicted beyond this point.
     public void releasePrefetched() {
         if (assumed == null) {
             prefetched.release();
+        } else {
+            assumed.stopSoon();
         }
     }
 
