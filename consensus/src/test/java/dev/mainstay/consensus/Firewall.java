@@ -1,6 +1,7 @@
 package dev.mainstay.consensus;
 
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,7 @@ public final class Firewall {
     private final Set<Socket> held = ConcurrentHashMap.newKeySet();
     private final List<Runnable> onHeal = new ArrayList<>();
     private volatile boolean isSilent;
+    private volatile Duration voteDelay = Duration.ZERO;
 
     public boolean isCut(MemberId from, MemberId to) {
         return cut.contains(new Wire(from, to));
@@ -51,6 +53,15 @@ public final class Firewall {
 
     public boolean isDataKilled(MemberId to) {
         return dataTo.contains(to);
+    }
+
+    /// Makes each request for a vote take so much longer.
+    public void delayVotes(Duration delay) {
+        voteDelay = delay;
+    }
+
+    public Duration voteDelay() {
+        return voteDelay;
     }
 
     public boolean isSilent() {

@@ -381,8 +381,7 @@ final class RaftPort implements RaftServerRpc {
     private String address(RaftRpcRequestProto from) {
         var to = RaftPeerId.valueOf(from.getReplyId());
         try {
-            var group = ProtoUtils.toRaftGroupId(from.getRaftGroupId());
-            var peer = server.getDivision(group).getRaftConf().getPeer(to);
+            var peer = division(from).getRaftConf().getPeer(to);
             if (peer != null) {
                 return peer.getAddress();
             }
@@ -390,6 +389,10 @@ final class RaftPort implements RaftServerRpc {
             LOG.debug("the group does not run yet", e);
         }
         return Objects.requireNonNull(addresses.get(to), () -> "no address of " + to);
+    }
+
+    private RaftServer.Division division(RaftRpcRequestProto from) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(from.getRaftGroupId()));
     }
 
     private <A> A askOnce(
@@ -410,7 +413,9 @@ final class RaftPort implements RaftServerRpc {
             requests.campaigning();
         }
         var answers = RequestVoteReplyProto.parser();
+        long begin = System.nanoTime();
         var answer = askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers);
+        FirstElection.voteTook(System.nanoTime() - begin, division(request.getServerRequest()));
         if (!request.getPreVote()) {
             requests.voteReceived(request, answer);
         }
@@ -425,7 +430,7 @@ final class RaftPort implements RaftServerRpc {
     /// asks first. A leader serves nobody until it has applied all committed entries, which takes a
     /// restarted member seconds. Ratis does not vote for itself before this returns.
     private void letOthersGoFirst(RaftRpcRequestProto from) throws IOException {
-        var division = server.getDivision(ProtoUtils.toRaftGroupId(from.getRaftGroupId()));
+        var division = division(from);
         var info = division.getInfo();
         // Ratis waits for votes for at least its minimum timeout. The first election has a shorter
         // one, but nothing is known to be committed then.

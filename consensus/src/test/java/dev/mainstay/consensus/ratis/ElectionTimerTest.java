@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,23 @@ class ElectionTimerTest {
 
         assertThat(timerOf(follower).check(ON_TIME)).isEqualTo(800);
         assertThat(follower.campaigns).isZero();
+    }
+
+    @Test
+    void aGroupWhoseVotesTakeLongerThanTheFirstTimeout_electsAllTheSame() throws Exception {
+        UnaryOperator<LocalGroup.Options> hasty =
+                options -> {
+                    options.properties.put(LocalGroup.FIRST_ELECTION + "min", "50ms");
+                    options.properties.put(LocalGroup.FIRST_ELECTION + "max", "100ms");
+                    return options.electionTimeout(Duration.ofSeconds(2));
+                };
+        try (var group = new LocalGroup(root, 3, hasty)) {
+            group.firewall().delayVotes(Duration.ofMillis(200));
+
+            group.startAll();
+
+            assertThat(group.awaitLeader().log().status().isReady()).isTrue();
+        }
     }
 
     @Test

@@ -161,7 +161,7 @@ public final class LocalGroup implements AutoCloseable {
     public LocalGroup(Path root, int count, UnaryOperator<Options> change) throws IOException {
         this.root = root;
         this.options = change.apply(new Options());
-        // A candidate in its first election waits only this long for votes, however often it tries.
+        // A candidate in its first election waits only this long for votes.
         options.properties.putIfAbsent(FIRST_ELECTION + "min", count == 1 ? "50ms" : "500ms");
         options.properties.putIfAbsent(FIRST_ELECTION + "max", count == 1 ? "100ms" : "3s");
         if (count == 1) {

@@ -54,6 +54,9 @@ final class WireCutter implements RaftPort.NetworkFaults {
         if (kind == WireFormat.Kind.INSTALL) {
             installRequests.incrementAndGet();
         }
+        if (kind == WireFormat.Kind.VOTE) {
+            Thread.sleep(firewall.voteDelay());
+        }
         boolean isKilled = kind == WireFormat.Kind.ENTRIES && firewall.isDataKilled(self);
         if (isKilled || firewall.isCut(by, self) || dead.contains(over)) {
             lose(over);
