@@ -108,6 +108,10 @@ final class RowCacheRaceTest {
                 for (int i = 1 << random.nextInt(7); i > 0; i--) {
                     compare(store, snapshot, random);
                     rounds.incrementAndGet();
+                    if (random.nextInt(60) == 0) {
+                        // Pages must also go without a write, so that old snapshots load them.
+                        store.database().rowCache.close();
+                    }
                 }
             }
         }
