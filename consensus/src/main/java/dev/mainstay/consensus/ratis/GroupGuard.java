@@ -221,9 +221,12 @@ final class GroupGuard implements PeerRequests {
         synchronized (installing) {
             var asked = withoutOlderConfiguration(known(), request);
             if (asked.hasLastRaftConfigurationLogEntryProto()) {
-                // The apply thread writes configurations through the same temporary file. A short
-                // wait is enough, since a member that needs a checkpoint receives no new entries.
+                // The apply thread writes configurations through the same temporary file. It will
+                // catch up, since a member that needs a checkpoint receives no new entries.
                 ApplyLag.await(() -> ApplyLag.isNone(division), APPLY_TIMEOUT);
+                if (!ApplyLag.isNone(division)) {
+                    throw new IOException("it still applies the entries that it has");
+                }
             }
             var answer = ratis.install(asked);
             return answer.getResult() == InstallSnapshotResult.IN_PROGRESS && hooks.isFetchFailing()

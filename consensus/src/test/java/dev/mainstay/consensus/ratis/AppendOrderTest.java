@@ -236,6 +236,29 @@ class AppendOrderTest {
         }
     }
 
+    /// Both threads would write the configuration through one temporary file.
+    @Test
+    void whileEntriesWaitToBeApplied_anInstallBringsNoConfiguration(@TempDir Path root)
+            throws Exception {
+        try (var follower = new SlowFollower(root)) {
+            follower.diskIsReady();
+            var member = follower.asked(true);
+            var members = RaftConfigurationProto.newBuilder().addAllPeers(follower.peers(0, 1, 2));
+            var install = follower.install(1, 3).toBuilder();
+            install.setLastRaftConfigurationLogEntryProto(
+                    follower.configuration(1, 3, 9, members.build()).getEntries(0));
+            synchronized (follower.applyLock()) {
+                for (int index = 0; index < 3; index++) {
+                    var entry = follower.entry(1, 3, index).toBuilder().setLeaderCommit(index);
+                    var _ = member.append(entry.build()).get();
+                }
+
+                assertThatThrownBy(() -> member.install(install.build()))
+                        .hasMessageContaining("still applies");
+            }
+        }
+    }
+
     /// Ratis would drop the pending entries, and their sender would wait for a reply for ever.
     @Test
     void whileEntriesAreOnTheirWayToTheDisk_nothingIsInstalled(@TempDir Path root)

@@ -125,6 +125,11 @@ final class SlowFollower implements AutoCloseable {
                 : PeerRequests.toRatis(running.server());
     }
 
+    /// Returns the object whose monitor stops the apply thread.
+    Object applyLock() {
+        return group.node(0).machine();
+    }
+
     boolean hasEntry(long index) {
         return running.division().getRaftLog().getTermIndex(index) != null;
     }

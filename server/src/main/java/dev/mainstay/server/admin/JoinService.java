@@ -85,7 +85,9 @@ public final class JoinService {
             } catch (StatusRuntimeException e) {
                 var why = e.getStatus().getCode();
                 if (call == CALLS_MAX
-                        || (why != Code.DEADLINE_EXCEEDED && why != Code.UNAVAILABLE)) {
+                        || (why != Code.DEADLINE_EXCEEDED
+                                && why != Code.CANCELLED
+                                && why != Code.UNAVAILABLE)) {
                     throw e;
                 }
             }

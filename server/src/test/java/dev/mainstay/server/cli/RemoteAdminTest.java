@@ -24,11 +24,16 @@ class RemoteAdminTest {
     private static final class Fickle extends AdminGrpc.AdminImplBase {
 
         private final AtomicInteger questions = new AtomicInteger();
+        private final Status failure;
+
+        Fickle(Status failure) {
+            this.failure = failure;
+        }
 
         @Override
         public void members(MembersRequest request, StreamObserver<MembersResponse> answer) {
             if (questions.incrementAndGet() % 2 == 1) {
-                answer.onError(Status.UNAVAILABLE.withDescription("Network closed").asException());
+                answer.onError(failure.asException());
             } else {
                 answer.onNext(MembersResponse.newBuilder().setClusterId(7).build());
                 answer.onCompleted();
@@ -54,11 +59,26 @@ class RemoteAdminTest {
     }
 
     @Test
+    void aNodeThatCancelsALateCall_isAskedAgain() throws Exception {
+        var server =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .addService(new Fickle(Status.CANCELLED))
+                        .build()
+                        .start();
+        try (var remote = new RemoteAdmin("127.0.0.1:" + server.getPort())) {
+            assertThat(remote.group()).isEqualTo(7);
+        } finally {
+            server.shutdownNow().awaitTermination();
+        }
+    }
+
+    @Test
     void aNodeThatHasAnswered_isAskedAgain_whenTheConnectionBreaks() throws Exception {
         var server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .addService(new Fickle())
+                        .addService(new Fickle(Status.UNAVAILABLE))
                         .build()
                         .start();
         try (var remote = new RemoteAdmin("127.0.0.1:" + server.getPort())) {

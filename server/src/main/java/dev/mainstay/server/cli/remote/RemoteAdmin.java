@@ -48,12 +48,14 @@ public final class RemoteAdmin implements AutoCloseable {
     /// Adding a member waits until it has the whole state, however large that is.
     private static final long ADD_SECONDS_MAX = 86_400;
 
-    /// Transient errors, such as no leader or another change in progress.
+    /// Transient errors, such as no leader or another change in progress. A call ends as CANCELLED
+    /// if the server notices its deadline before the client does.
     private static final Set<Status.Code> TRANSIENT =
             Set.of(
                     Status.Code.UNAVAILABLE,
                     Status.Code.FAILED_PRECONDITION,
                     Status.Code.DEADLINE_EXCEEDED,
+                    Status.Code.CANCELLED,
                     Status.Code.ABORTED,
                     Status.Code.ALREADY_EXISTS);
 
@@ -132,8 +134,9 @@ public final class RemoteAdmin implements AutoCloseable {
             } catch (StatusRuntimeException e) {
                 var code = e.getStatus().getCode();
                 boolean isBroken = hasAnswered && code == Status.Code.UNAVAILABLE;
-                if ((code != Status.Code.DEADLINE_EXCEEDED && !isBroken)
-                        || attempt == attemptsMax) {
+                boolean isLate =
+                        code == Status.Code.DEADLINE_EXCEEDED || code == Status.Code.CANCELLED;
+                if (!(isLate || isBroken) || attempt == attemptsMax) {
                     throw failure(e);
                 }
                 if (isBroken) {
