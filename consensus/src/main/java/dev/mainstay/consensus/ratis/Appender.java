@@ -208,6 +208,8 @@ final class Appender extends LogAppenderBase {
             } else if (!isCommitAwaited() && !isDue()) {
                 return HOLD_MILLIS;
             } else if (getRaftLog().getLastCommittedIndex() > follower.getCommitIndex()) {
+                // In the pipeline the commit index keeps no entry waiting.
+                pipeline.sendNews(true);
                 sendAlone(false);
             }
         } catch (IOException | RuntimeException e) {
