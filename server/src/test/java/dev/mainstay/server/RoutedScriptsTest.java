@@ -1,6 +1,7 @@
 package dev.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.script.Player;
 import dev.mainstay.sql.script.ScratchServer;
@@ -286,6 +287,13 @@ class RoutedScriptsTest {
             try (var session = connect(following(), "")) {
                 assertTakes(session, 2, BEGUN, statement);
             }
+        }
+
+        @Test
+        void oneMember_cannotKeepItsOwnReadLeases() {
+            assertThatThrownBy(
+                            () -> first.sql("select ha.alter_node('n1', 'ha.read_leases', 'all')"))
+                    .hasMessageContaining("cannot be set for one member");
         }
 
         @Test

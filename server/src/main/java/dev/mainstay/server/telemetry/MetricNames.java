@@ -114,12 +114,11 @@ final class MetricNames {
                     counter(
                             "log.readindex.reads",
                             "strict_reads",
-                            "Strict reads that this member has confirmed as the leader."),
+                            "Strict reads that this member has confirmed without a lease."),
                     counter(
                             "log.readindex.rounds",
                             "strict_read_rounds",
-                            "Rounds in which this member asked a majority to confirm strict"
-                                    + " reads."),
+                            "Rounds in which this member asked others to confirm strict reads."),
                     counter(
                             "log.leases.reads",
                             "leased_reads",

@@ -15,6 +15,7 @@ import dev.mainstay.sql.setting.StandbyNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// ALTER SYSTEM: sets the defaults for the sessions of all nodes.
 public final class AlterSystem {
@@ -63,17 +64,12 @@ public final class AlterSystem {
     private void setOnMember(Setting setting, String member, VariableSetStmt statement) {
         var name = setting.name().toLowerCase(Locale.ROOT);
         checkChangeable(setting, name);
-        if (OF_COMMITS.contains(name)) {
+        var reason = reasonForOneValue(name);
+        if (reason != null) {
             throw new SqlException(
                             SqlState.CANT_CHANGE_RUNTIME_PARAM,
                             "parameter \"" + name + "\" cannot be set for one member")
-                    .withDetail("A commit must mean the same whichever member leads.");
-        }
-        if (name.startsWith("ha.archive") || name.equals("archive_timeout")) {
-            throw new SqlException(
-                            SqlState.CANT_CHANGE_RUNTIME_PARAM,
-                            "parameter \"" + name + "\" cannot be set for one member")
-                    .withDetail("The members write one archive together.");
+                    .withDetail(reason);
         }
         var key = name + RoleSettings.ON_MEMBER + member;
         if (!ddl.view().system().containsKey(key) && !ddl.memberNames().contains(member)) {
@@ -81,6 +77,19 @@ public final class AlterSystem {
         }
         var plain = new VariableSetStmt(statement.kind(), name, statement.args(), List.of(), false);
         new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, plain, key);
+    }
+
+    /// Returns why all members must have the same value of a parameter, or null if they need not.
+    private static @Nullable String reasonForOneValue(String name) {
+        if (OF_COMMITS.contains(name)) {
+            return "A commit must mean the same whichever member leads.";
+        }
+        if (name.startsWith("ha.archive") || name.equals("archive_timeout")) {
+            return "The members write one archive together.";
+        }
+        return name.equals("ha.read_leases")
+                ? "A lease relies on the clocks of all members."
+                : null;
     }
 
     /// Warns of standby names that are not members. They may join later; until then commits may
