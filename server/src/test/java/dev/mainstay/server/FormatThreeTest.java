@@ -19,6 +19,9 @@ import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.InitialState;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;
+import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.RocksSettings;
+import dev.mainstay.statemachine.storage.StorageFailure;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,6 +64,8 @@ class FormatThreeTest implements RecoveryProgress {
         OldData.unpack("/formats/3/data.zip", folder.resolve("'n0'"));
         node = InProcessNode.configure(folder, "n0", "node.directory = 'n0'");
         checkWhole(false, "1");
+        // A background job of the stopped node may hold the store for a moment longer.
+        Await.until("the store is free", () -> canOpen(folder.resolve("'n0'/db.1")));
         try (var _ = Node.start(node.config())) {
             awaitRebuiltIndexes();
             // The rebuild has waited for format 4, which would allow leases.
@@ -68,6 +73,14 @@ class FormatThreeTest implements RecoveryProgress {
             try (var connection = connect("postgres")) {
                 checkRenamedLabels(connection);
             }
+        }
+    }
+
+    private static boolean canOpen(Path store) {
+        try (var _ = RocksByteStore.open(store, RocksSettings.DEFAULT)) {
+            return true;
+        } catch (StorageFailure _) {
+            return false;
         }
     }
 
