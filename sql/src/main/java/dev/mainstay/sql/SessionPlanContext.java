@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.StoredStatistics;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.expression.ConstantFolding;
@@ -136,7 +137,7 @@ final class SessionPlanContext implements PlanContext {
     /// on disk lacks deleted rows. So a past table never counts as small, and is searched by its
     /// keys.
     private Statistics.Table pastStatistics(Relation table) {
-        var analyzed = new CatalogStatistics(catalog(), tables.statistics);
+        var analyzed = analyzed();
         var sized = new SizedStatistics(analyzed, catalog(), new Sizes()).sized(table, null);
         double rows = Math.max(PAST_ROWS_MIN, sized == null ? 0 : sized.rows());
         var stored = catalog().statistics(table.oid());
@@ -148,9 +149,18 @@ final class SessionPlanContext implements PlanContext {
     }
 
     private Optional<Statistics.Table> sized(int oid) {
-        var analyzed = new CatalogStatistics(catalog(), tables.statistics);
+        var analyzed = analyzed();
         return Optional.ofNullable(
                 new SizedStatistics(analyzed, catalog(), new Sizes()).table(oid));
+    }
+
+    private Statistics analyzed() {
+        return new CatalogStatistics(
+                catalog(),
+                tables.statistics,
+                summary ->
+                        StoredStatistics.read(
+                                summary, catalog(), env.session().current().transaction()));
     }
 
     private final class Sizes implements SizedStatistics.Sizes {

@@ -102,19 +102,25 @@ public final class CatalogCodec {
         }
     }
 
-    /// Returns the object, or null for the tombstone of a built-in object.
+    /// Returns the object, or null for the tombstone of a built-in object. Of statistics it returns
+    /// the [TableStatistics#summary].
     public static @Nullable CatalogObject decode(byte[] key, byte[] value, int offset) {
+        return value[offset] == ABSENT
+                ? null
+                : read(fields(value, offset), (char) DatabaseKeys.kind(key));
+    }
+
+    static TableStatistics decodeStatistics(byte[] value, int offset) {
+        return tableStatistics(fields(value, offset), true);
+    }
+
+    private static CatalogFieldReader fields(byte[] value, int offset) {
         int format = value[offset];
-        if (format == ABSENT) {
-            return null;
-        }
         if (format != FIRST) {
             throw new IllegalStateException("a newer version wrote the catalog: format " + format);
         }
-        var from =
-                new CatalogFieldReader(
-                        ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
-        return read(from, (char) DatabaseKeys.kind(key));
+        return new CatalogFieldReader(
+                ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
     }
 
     private static CatalogObject read(CatalogFieldReader from, char kind) {
@@ -152,16 +158,7 @@ public final class CatalogCodec {
                     new RoleMembership(from.number(), from.number(), from.number(), from.flag());
             case CatalogPrefix.ROLE_SETTINGS ->
                     new RoleSettings(from.number(), from.number(), from.texts());
-            case CatalogPrefix.STATISTICS ->
-                    new TableStatistics(
-                            from.number(),
-                            from.int64(),
-                            from.int64(),
-                            from.list(CatalogCodec::statistics),
-                            from.number(),
-                            from.int64(),
-                            from.int64(),
-                            from.list(CatalogCodec::indexStatistics));
+            case CatalogPrefix.STATISTICS -> tableStatistics(from, false);
             case CatalogPrefix.EXTENSION ->
                     new Extension(
                             Extension.fromStored(from.number()),
@@ -192,6 +189,18 @@ public final class CatalogCodec {
                 .forEach(name -> to.uses(Feature.READ_LEASES, name.startsWith("ha.read_leases")));
         to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
         return to.texts(values);
+    }
+
+    private static TableStatistics tableStatistics(CatalogFieldReader from, boolean isWhole) {
+        return new TableStatistics(
+                from.number(),
+                from.int64(),
+                from.int64(),
+                isWhole ? from.list(CatalogCodec::statistics) : from.skipList(),
+                from.number(),
+                from.int64(),
+                from.int64(),
+                isWhole ? from.list(CatalogCodec::indexStatistics) : from.skipList());
     }
 
     private static void statistics(CatalogFieldWriter to, TableStatistics.Column column) {

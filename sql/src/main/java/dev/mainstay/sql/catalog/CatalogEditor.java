@@ -140,7 +140,7 @@ public final class CatalogEditor {
         var value = CatalogCodec.encode(object, transactions::require);
         claim(object, RowLockMode.NO_KEY_UPDATE);
         updateNames(view.object(key), object);
-        write(key, value, object);
+        write(key, value, object instanceof TableStatistics whole ? whole.summary() : object);
     }
 
     public void drop(CatalogObject object) {
@@ -172,7 +172,7 @@ public final class CatalogEditor {
     }
 
     /// Stores all own objects of a database that this statement creates.
-    public void fill(int databaseOid, List<CatalogObject> objects) {
+    public void fill(int databaseOid, Iterable<CatalogObject> objects) {
         var absent = new HashSet<>(BuiltInObjects.ownKeys());
         for (var object : objects) {
             var key = object.key();

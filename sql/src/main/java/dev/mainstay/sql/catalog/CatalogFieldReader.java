@@ -79,6 +79,14 @@ final class CatalogFieldReader {
         return List.copyOf(values);
     }
 
+    /// Passes over a list, and returns an empty one.
+    <T> List<T> skipList() {
+        for (int left = count(); left > 0; left--) {
+            bytes.skip(bytes.count(1));
+        }
+        return List.of();
+    }
+
     <T> @Nullable T optional(Function<CatalogFieldReader, T> read) {
         return flag() ? nested(read) : null;
     }

@@ -145,7 +145,7 @@ public interface CatalogView {
     /// object itself.
     @Nullable Grants grants(int catalog, int object, int column);
 
-    /// Returns a table's statistics from ANALYZE, or null.
+    /// Returns the [TableStatistics#summary] of a table's last ANALYZE, or null.
     @Nullable TableStatistics statistics(int relation);
 
     /// Returns an installed extension, or null.

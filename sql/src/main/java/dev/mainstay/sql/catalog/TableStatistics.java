@@ -42,6 +42,13 @@ public record TableStatistics(
                 indexes);
     }
 
+    /// Returns these statistics without those of columns and expressions. A catalog in memory has
+    /// only this part, and [StoredStatistics] reads the rest.
+    public TableStatistics summary() {
+        return new TableStatistics(
+                relation, rows, analyzed, List.of(), storage, autoAnalyzed, autoCount, List.of());
+    }
+
     /// Returns the statistics of an index's expressions, possibly none.
     public List<Column> expressions(int index) {
         return indexes.stream()

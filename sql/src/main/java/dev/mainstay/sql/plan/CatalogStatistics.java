@@ -11,6 +11,7 @@ import dev.mainstay.sql.type.Formats;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the statistics that ANALYZE stored in the catalog, as PostgreSQL reads `pg_statistic`.
@@ -19,33 +20,45 @@ public final class CatalogStatistics implements Statistics {
     private final CatalogView catalog;
     private final BoundedCache<Long, Decoded> decoded;
 
-    private record Decoded(long analyzed, long version, Table table) {}
+    private final Function<TableStatistics, @Nullable TableStatistics> store;
+
+    private record Decoded(TableStatistics summary, long version, Table table) {}
 
     /// The decoded statistics of one node, which all its sessions share. Thread-safe.
     public static final class Cache {
-        private static final long BYTES_MAX = 32 << 20;
+        private static final long BYTES_MAX =
+                Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
         private final BoundedCache<Long, Decoded> decoded = new BoundedCache<>(BYTES_MAX);
     }
 
-    public CatalogStatistics(CatalogView catalog, Cache cache) {
+    /// @param store reads the whole statistics for a summary
+    public CatalogStatistics(
+            CatalogView catalog,
+            Cache cache,
+            Function<TableStatistics, @Nullable TableStatistics> store) {
+        this.store = store;
         this.catalog = catalog;
         decoded = cache.decoded;
     }
 
     @Override
     public @Nullable Table table(int relation) {
-        var stored = catalog.statistics(relation);
+        var summary = catalog.statistics(relation);
         var table = catalog.relation(relation);
-        if (stored == null || table == null) {
+        if (summary == null || table == null) {
             return null;
         }
         long key = (long) catalog.databaseOid() << 32 | Integer.toUnsignedLong(relation);
         var known = decoded.get(key);
         if (known == null
-                || known.analyzed() != stored.analyzed()
+                || !known.summary().equals(summary)
                 || known.version() != table.version()) {
-            known = new Decoded(stored.analyzed(), table.version(), read(stored, table));
+            var stored = store.apply(summary);
+            if (stored == null) {
+                return read(summary, table);
+            }
+            known = new Decoded(summary, table.version(), read(stored, table));
             decoded.put(key, known);
         }
         return known.table();

@@ -70,7 +70,9 @@ final class ColumnSample {
                 : type.codec().format(value, Formats.DEFAULT).length();
     }
 
-    TableStatistics.Column statistics(int attribute) {
+    /// @param textMax the most characters of common values and bounds together. The column gets
+    ///   fewer of them, as with a lower statistics target, until they fit
+    TableStatistics.Column statistics(int attribute, int textMax) {
         int present = sampled - nulls;
         double nullFraction = (double) nulls / sampled;
         int average = present == 0 ? 0 : (int) (width / present);
@@ -83,14 +85,17 @@ final class ColumnSample {
                         .thenComparingLong(Value::position));
         var runs = runs();
         double distinct = distinct(runs);
-        var common = common(runs, distinct);
-        var texts = new ArrayList<String>();
-        var frequencies = new ArrayList<Double>();
-        for (var run : common) {
-            texts.add(text(run.from()));
-            frequencies.add((double) run.count() / sampled);
-        }
-        var histogram = histogram(runs, common);
+        List<Run> common;
+        List<String> texts;
+        List<String> histogram;
+        int target = TARGET;
+        do {
+            common = common(runs, distinct, target);
+            texts = common.stream().map(run -> text(run.from())).toList();
+            histogram = histogram(runs, common, target);
+            target /= 2;
+        } while (length(texts) + length(histogram) > textMax);
+        var frequencies = common.stream().map(run -> (double) run.count() / sampled).toList();
         boolean isUsual = distinct > 0.1 * rows;
         return new TableStatistics.Column(
                 attribute,
@@ -101,6 +106,10 @@ final class ColumnSample {
                 texts,
                 frequencies,
                 histogram);
+    }
+
+    private static long length(List<String> texts) {
+        return texts.stream().mapToLong(String::length).sum();
     }
 
     private boolean isOrdered() {
@@ -147,18 +156,18 @@ final class ColumnSample {
     }
 
     /// Returns the most common values, most frequent first; all values if there are few.
-    private List<Run> common(List<Run> runs, double distinct) {
-        boolean isComplete = runs.size() <= TARGET && wide == 0 && distinct <= runs.size();
+    private List<Run> common(List<Run> runs, double distinct, int target) {
+        boolean isComplete = runs.size() <= target && wide == 0 && distinct <= runs.size();
         double least =
                 isComplete ? 1 : Math.max(2, COMMON * (sampled - nulls) / Math.max(1, distinct));
         return runs.stream()
                 .filter(run -> run.count() >= least)
                 .sorted(Comparator.comparingInt(Run::count).reversed())
-                .limit(TARGET)
+                .limit(target)
                 .toList();
     }
 
-    private List<String> histogram(List<Run> runs, List<Run> common) {
+    private List<String> histogram(List<Run> runs, List<Run> common, int target) {
         var places = new ArrayList<Integer>();
         int others = 0;
         for (var run : runs) {
@@ -169,7 +178,7 @@ final class ColumnSample {
                 }
             }
         }
-        int bounds = Math.min(others, TARGET + 1);
+        int bounds = Math.min(others, target + 1);
         var histogram = new ArrayList<String>();
         for (int i = 0; bounds >= 2 && i < bounds; i++) {
             histogram.add(text(places.get((int) ((long) i * (places.size() - 1) / (bounds - 1)))));

@@ -15,6 +15,11 @@ public final class TableSample {
     /// PostgreSQL's sample size for `default_statistics_target` 100.
     private static final int SIZE = 30_000;
 
+    /// The most characters of sampled values in the statistics of a column, and of a table.
+    private static final int COLUMN_TEXT_MAX = 32 << 10;
+
+    private static final int TABLE_TEXT_MAX = 1 << 20;
+
     private final List<PgType> types;
     private final int[] attributes;
     private final List<Sampled> kept = new ArrayList<>();
@@ -70,7 +75,10 @@ public final class TableSample {
         for (int i = 0; i < types.size(); i++) {
             if (!kept.isEmpty()) {
                 var column = new ColumnSample(types.get(i), i, kept, total);
-                columns.add(column.statistics(attributes[i]));
+                columns.add(
+                        column.statistics(
+                                attributes[i],
+                                Math.min(COLUMN_TEXT_MAX, TABLE_TEXT_MAX / types.size())));
             }
         }
         return new TableStatistics(relation, total, now, columns);

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.StoredStatistics;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
@@ -18,30 +20,35 @@ final class StatisticRows {
     private StatisticRows() {}
 
     static void read(SystemScan request) {
-        for (var table : request.catalog().relations()) {
-            var statistics = request.catalog().statistics(table.oid());
-            if (statistics == null) {
-                continue;
+        var catalog = request.catalog();
+        var pinned = request.oid(1);
+        for (var table :
+                pinned == null ? catalog.relations() : catalog.relationsMentioning(pinned)) {
+            var summary = catalog.statistics(table.oid());
+            var transaction = request.env().session().current().transaction();
+            var statistics =
+                    summary == null ? null : StoredStatistics.read(summary, catalog, transaction);
+            if (statistics != null) {
+                add(request, table, statistics);
             }
-            for (var found :
-                    request.wants(1, table.oid())
-                            ? statistics.columns()
-                            : List.<TableStatistics.Column>of()) {
-                var column = table.column(found.attribute());
-                if (!column.isDropped()) {
-                    add(request, table.oid(), column.type(), found);
-                }
+        }
+    }
+
+    private static void add(SystemScan request, Relation table, TableStatistics statistics) {
+        for (var found : statistics.columns()) {
+            var column = table.column(found.attribute());
+            if (request.wants(1, table.oid()) && !column.isDropped()) {
+                add(request, table.oid(), column.type(), found);
             }
-            for (var index : table.indexes()) {
-                for (var found : statistics.expressions(index.oid())) {
-                    if (request.wants(1, index.oid())
-                            && found.attribute() <= index.parts().size()) {
-                        add(
-                                request,
-                                index.oid(),
-                                index.parts().get(found.attribute() - 1).type(),
-                                found);
-                    }
+        }
+        for (var index : table.indexes()) {
+            for (var found : statistics.expressions(index.oid())) {
+                if (request.wants(1, index.oid()) && found.attribute() <= index.parts().size()) {
+                    add(
+                            request,
+                            index.oid(),
+                            index.parts().get(found.attribute() - 1).type(),
+                            found);
                 }
             }
         }

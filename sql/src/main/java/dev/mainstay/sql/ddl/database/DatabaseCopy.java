@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CtypeMark;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.StoredStatistics;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -17,6 +18,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /// Fills a new database from one snapshot of its template. The objects keep their oids, so stored
 /// SQL and values such as enums stay valid. Only the storage numbers are new.
@@ -52,7 +54,9 @@ final class DatabaseCopy {
             if (ddl.allows(Feature.CTYPE)) {
                 copy.chooseCtype(template, database);
             }
-            ddl.editor.fill(target, copy.template.ownObjects().stream().map(copy::of).toList());
+            // One object at a time, since the statistics of all tables need not fit into memory.
+            var objects = copy.template.ownObjects();
+            ddl.editor.fill(target, () -> objects.stream().map(copy::of).iterator());
             LargeObjectWriter.copyAll(reader, ddl.context.transaction(), target);
         }
     }
@@ -71,8 +75,9 @@ final class DatabaseCopy {
     private CatalogObject of(CatalogObject object) {
         return switch (object) {
             case Relation relation when relation.storage() != 0 -> withRows(relation);
-            case TableStatistics statistics ->
-                    statistics.after(null, storage(statistics.storage()), false);
+            case TableStatistics summary ->
+                    Objects.requireNonNull(StoredStatistics.read(summary, template, reader))
+                            .after(null, storage(summary.storage()), false);
             default -> object;
         };
     }
