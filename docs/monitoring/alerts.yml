@@ -121,7 +121,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} will soon refuse SQL connections"
-          description: "Use a pool, or find the client that leaks connections in ha.activity."
+          description: "Raise max_connections, or find the client that leaks connections in ha.activity."
       - alert: MainstaySessionsBlocked
         expr: mainstay_sql_blocked_sessions > 0 and on (job) max by (job) (mainstay_sql_oldest_transaction_seconds) > 60
         for: 5m

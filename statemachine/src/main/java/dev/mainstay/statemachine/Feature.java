@@ -140,6 +140,8 @@ public enum Feature {
 
     /// Every member that is elected waits for the read leases of the leader before.
     READ_LEASES(4, "ha.read_leases"),
+    /// Every member obeys the stored `max_connections` and `superuser_reserved_connections`.
+    CONNECTION_LIMITS(4, "a limit on connections"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

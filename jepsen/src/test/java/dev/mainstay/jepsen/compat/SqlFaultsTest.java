@@ -182,14 +182,14 @@ class SqlFaultsTest {
         assertThat(strictly(old, "table hung")).containsExactly("1");
     }
 
-    /// The limit is the same on all nodes, so the follower is filled instead.
     @Test
     void row4_3_aFollowerThatTakesNoMoreConnections_keepsApplying() throws SQLException {
         int follower = next(leader());
-        var lower = "select ha.alter_node('n%d', 'max_connections', '5')".formatted(follower);
-        assertThatThrownBy(() -> rows(leader(), lower))
-                .hasFieldOrPropertyWithValue("SQLState", "0A000");
-        int limit = Integer.parseInt(rows(follower, "show max_connections").getFirst());
+        int limit = 20;
+        var alter = "select ha.alter_node('n%d', 'max_connections', %s)";
+        rows(leader(), alter.formatted(follower, "'" + limit + "'"));
+        eventually(() ->
+                assertThat(rows(follower, "show max_connections")).containsExactly("" + limit));
         var sessions = new ArrayList<Connection>();
         try {
             assertThatThrownBy(
@@ -207,6 +207,7 @@ class SqlFaultsTest {
                             .containsExactly("43"));
             awaitStreaming();
         } finally {
+            rows(leader(), alter.formatted(follower, "null"));
             for (var session : sessions) {
                 session.close();
             }

@@ -45,6 +45,13 @@ public record MemoryPlan(long heapBytes, long blockCacheBytes, long writeBufferB
     /// What one processor copies in a pause of about 100 ms.
     private static final long YOUNG_PER_PROCESSOR = 64 * MIB;
 
+    /// The bounds of the default of `max_connections`.
+    private static final int CONNECTIONS_MIN = 500;
+
+    private static final int CONNECTIONS_MAX = 100_000;
+    private static final int CONNECTIONS_OF_SMALLEST = 1_000;
+    private static final int CONNECTIONS_PER_GIB = 5_000;
+
     /// Divides `total`. A part that is null follows from the others.
     static MemoryPlan of(
             long total,
@@ -70,6 +77,15 @@ public record MemoryPlan(long heapBytes, long blockCacheBytes, long writeBufferB
     static long totalFor(long heap, long machineShare) {
         long total = heap >= HEAP_MAX ? machineShare : TOTAL_MIN + (heap - HEAP_MIN) * HEAP_PART;
         return Math.clamp(total, TOTAL_MIN, machineShare);
+    }
+
+    /// Returns the default of `max_connections` for a node that runs with this heap.
+    ///
+    /// @param handles how many connections the limit on open files allows
+    public static int connectionsFor(long heap, long handles) {
+        long extraMib = (heap - HEAP_MIN) * HEAP_PART / MIB;
+        long byMemory = CONNECTIONS_OF_SMALLEST + extraMib * CONNECTIONS_PER_GIB / 1024;
+        return Math.clamp(Math.min(byMemory, handles), CONNECTIONS_MIN, CONNECTIONS_MAX);
     }
 
     /// Returns the options that give a JVM its part of this plan.

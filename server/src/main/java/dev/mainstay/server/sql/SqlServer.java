@@ -8,6 +8,7 @@ import dev.mainstay.server.cluster.EventLog;
 import dev.mainstay.server.cluster.LogStatistics;
 import dev.mainstay.server.cluster.MemberPoll;
 import dev.mainstay.server.cluster.NodeCluster;
+import dev.mainstay.server.config.MemoryPlan;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.ClockComparison;
 import dev.mainstay.server.gateway.FormatGate;
@@ -24,6 +25,7 @@ import dev.mainstay.server.sql.commit.LeaderWait;
 import dev.mainstay.server.sql.remote.LeaderLink;
 import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.subscription.JdbcPublishers;
+import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.server.trust.ConfiguredTls;
 import dev.mainstay.sql.SqlEngine;
@@ -50,7 +52,6 @@ import org.slf4j.LoggerFactory;
 public final class SqlServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
-    private static final int SESSIONS_MAX = 500;
 
     /// How long to wait for another member's answer to a request.
     private static final long MEMBER_TIMEOUT_MILLIS = 1_000;
@@ -139,7 +140,7 @@ public final class SqlServer implements AutoCloseable {
         var engine = engine(gateway, dependencies.link, transactions, cluster);
         int number = CancelForwarder.number(identity.member());
         var catalogs = new CatalogStore(identity.member().name());
-        var sessions = new Sessions(transactions, catalogs, engine, number, SESSIONS_MAX);
+        var sessions = new Sessions(transactions, catalogs, engine, number, defaultConnections());
         var jobs = dependencies.jobs;
         var requests =
                 new MemberRequestHandler(
@@ -163,6 +164,11 @@ public final class SqlServer implements AutoCloseable {
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);
         return server;
+    }
+
+    private static int defaultConnections() {
+        return MemoryPlan.connectionsFor(
+                Runtime.getRuntime().maxMemory(), FileHandles.OF_PROCESS.connectionsMax());
     }
 
     private static NodeCluster.LocalNode describeNode(

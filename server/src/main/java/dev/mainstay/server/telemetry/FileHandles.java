@@ -22,7 +22,11 @@ public final class FileHandles {
     /// Reserved for log files, connections to members, and whatever opens between two counts.
     private static final int OTHERS = 64;
 
-    /// Counting reads a directory, so it is done only once for this many connections.
+    /// An estimate of the handles of jars, ports and reserves.
+    private static final int ALWAYS_OPEN = 512;
+
+    /// Counting reads a directory with an entry for each handle. So it is done only once for this
+    /// many connections, or for this part of the free handles if that is more.
     private static final int ADMITTED_PER_COUNT = 16;
 
     /// The JVM has already raised the limit as far as the system allows.
@@ -35,7 +39,7 @@ public final class FileHandles {
     /// Guarded by `this`, like the fields below.
     private long counted;
 
-    private int admitted = ADMITTED_PER_COUNT;
+    private int admitted;
     private long refused;
     private int setAside;
 
@@ -57,6 +61,11 @@ public final class FileHandles {
         return Math.clamp(max / 4, STORE_FILES_MIN, STORE_FILES_MAX);
     }
 
+    /// Returns how many connections are admitted even while the store has all its files open.
+    public long connectionsMax() {
+        return max - 2L * storeFilesMax() - ALWAYS_OPEN;
+    }
+
     /// Reserves handles for the HTTP port, which cannot call [#admitsClient].
     ///
     /// @return how many connections it may have: `wanted`, but at most a fifth of all handles
@@ -68,7 +77,8 @@ public final class FileHandles {
     /// Returns whether a client connection that was just accepted may stay open.
     public synchronized boolean admitsClient() {
         long limit = max - storeFilesMax() - OTHERS - setAside;
-        if (admitted >= ADMITTED_PER_COUNT || counted + admitted >= limit) {
+        long perCount = Math.max(ADMITTED_PER_COUNT, (limit - counted) / ADMITTED_PER_COUNT);
+        if (counted == 0 || admitted >= perCount || counted + admitted >= limit) {
             counted = open.getAsLong();
             admitted = 0;
         }

@@ -86,7 +86,8 @@ class ConfigLoaderTest {
                     statement_timeout | set this parameter in SQL, with ALTER SYSTEM
                     archive_timeout   | set this parameter in SQL, with ALTER SYSTEM
                     ha.route          | set this parameter in SQL, with ALTER SYSTEM
-                    max_connections   | this parameter of PostgreSQL cannot be set in Mainstay
+                    max_connections   | set this parameter in SQL, with ALTER SYSTEM
+                    huge_pages        | this parameter of PostgreSQL cannot be set in Mainstay
                     include_dir       | mainstay settings lists all settings
                     """)
     void anUnknownKey_thatIsNoTypingError_saysWhatToDo(String key, String advice) {

@@ -36,6 +36,17 @@ class MemoryPlanTest {
     }
 
     @Test
+    void theDefaultOfMaxConnections_followsMemoryAndFileHandles() {
+        long small = MemoryPlan.of(1L << 30, null, null, null).heapBytes();
+        long large = MemoryPlan.of(2L << 30, null, null, null).heapBytes();
+
+        assertThat(MemoryPlan.connectionsFor(small, 65_536)).isEqualTo(1_000);
+        assertThat(MemoryPlan.connectionsFor(large, 65_536)).isEqualTo(6_000);
+        assertThat(MemoryPlan.connectionsFor(large, 1_536)).isEqualTo(1_536);
+        assertThat(MemoryPlan.connectionsFor(large, 0)).isEqualTo(500);
+    }
+
+    @Test
     void aPartThatIsSet_wins_andTheOthersMakeRoom() {
         var usual = MemoryPlan.of(16 * GIB, null, null, null);
         var largeCache = MemoryPlan.of(16 * GIB, null, 12 * GIB, 8 * MIB);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -188,6 +189,10 @@ public final class CatalogCodec {
         values.keySet()
                 .forEach(name -> to.uses(Feature.READ_LEASES, name.startsWith("ha.read_leases")));
         to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
+        for (var limit : List.of("max_connections", "superuser_reserved_connections")) {
+            values.keySet()
+                    .forEach(name -> to.uses(Feature.CONNECTION_LIMITS, name.startsWith(limit)));
+        }
         return to.texts(values);
     }
 

@@ -6,12 +6,13 @@ import dev.mainstay.sql.setting.SettingRules;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Counts a node's sessions against `max_connections`. Thread-safe.
 ///
 /// As in PostgreSQL, the last `superuser_reserved_connections` slots are for superusers, and
 /// replication connections have slots of their own. The node's own work and the console need no
-/// slot, so no number of clients can stop them.
+/// slot, so no number of clients can stop them. A lower limit ends no session.
 public final class ConnectionSlots {
 
     public enum Kind {
@@ -20,19 +21,24 @@ public final class ConnectionSlots {
         INTERNAL
     }
 
-    private final int limit;
-    private final long reserved = SettingRules.number("superuser_reserved_connections", Map.of());
+    private static final String LIMIT = "max_connections";
+
+    private final int defaultLimit;
+    private final Supplier<Map<String, String>> systemValues;
 
     // The process ids of the sessions that have a slot.
     private final Set<Integer> clients = new HashSet<>();
     private final Set<Integer> senders = new HashSet<>();
 
-    ConnectionSlots(int limit) {
-        this.limit = limit;
+    /// @param systemValues supplies what ALTER SYSTEM has set for this node
+    ConnectionSlots(int defaultLimit, Supplier<Map<String, String>> systemValues) {
+        this.defaultLimit = defaultLimit;
+        this.systemValues = systemValues;
     }
 
     int limit() {
-        return limit;
+        var values = systemValues.get();
+        return values.containsKey(LIMIT) ? (int) SettingRules.number(LIMIT, values) : defaultLimit;
     }
 
     /// Throws 53300 if no slot is left for this session.
@@ -40,6 +46,8 @@ public final class ConnectionSlots {
         if (kind == Kind.INTERNAL) {
             return;
         }
+        int limit = limit();
+        long reserved = SettingRules.number("superuser_reserved_connections", systemValues.get());
         var taken = kind == Kind.CLIENT ? clients : senders;
         if (taken.size() >= limit) {
             throw new SqlException(

@@ -62,7 +62,7 @@ public final class Sessions implements Backends, AutoCloseable {
     final AnnouncedSwaps swaps = new AnnouncedSwaps();
 
     /// @param node the node's number in the cluster, 0 to 2047
-    /// @param limit see [ConnectionSlots]
+    /// @param limit the default of `max_connections`
     public Sessions(
             TransactionManager transactions,
             CatalogStore catalog,
@@ -74,7 +74,7 @@ public final class Sessions implements Backends, AutoCloseable {
         this.engine = engine;
         this.catalog = catalog;
         this.node = node;
-        this.slots = new ConnectionSlots(limit);
+        this.slots = new ConnectionSlots(limit, catalog::system);
         this.timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().name("sql-timer").daemon().factory());

@@ -66,6 +66,7 @@ public final class SettingHooks implements SessionSettings.Session {
                 yield catalog.currentDatabase().ctypeInUse(catalog);
             }
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
+            case "max_connections" -> Integer.toString(context.node.limit());
             case "primary_conninfo" -> primary();
             case "ha.last_commit_lsn" -> LsnSetting.show(context.commits.committedLsn());
             default ->

@@ -45,7 +45,9 @@ final class ServerTables {
                 continue;
             }
             boolean isOfNode =
-                    setting.context() == Setting.Context.POSTMASTER || name.startsWith("ssl");
+                    setting.context() == Setting.Context.POSTMASTER
+                            || name.startsWith("ssl")
+                            || name.equals("max_connections");
             boolean isDefault = value.equals(setting.initial());
             request.add(
                     new SystemRowBuilder(17)
