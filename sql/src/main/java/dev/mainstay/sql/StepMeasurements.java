@@ -50,14 +50,15 @@ final class StepMeasurements {
             notes.put("Ranges Read Serially", Integer.toString(actual.serialRanges));
         }
         if (actual.removedByJoinFilter > 0) {
-            notes.put(
-                    "Rows Removed by Join Filter",
-                    Long.toString(actual.removedByJoinFilter / actual.loops));
+            notes.put("Rows Removed by Join Filter", perLoop(actual.removedByJoinFilter, actual));
         }
         if (actual.removedByFilter > 0) {
-            notes.put(
-                    "Rows Removed by Filter", Long.toString(actual.removedByFilter / actual.loops));
+            notes.put("Rows Removed by Filter", perLoop(actual.removedByFilter, actual));
         }
         return notes;
+    }
+
+    private static String perLoop(long rows, StepStatistics actual) {
+        return Long.toString((long) Math.rint((double) rows / actual.loops));
     }
 }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.EntryColumns;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -22,6 +23,7 @@ final class IndexScan implements Rows {
 
     private final Plan.IndexScan plan;
     private final Execution execution;
+    private final @Nullable StepStatistics actual;
     private final ScanSource source;
     private final TableLayout layout;
     private final IndexKeys keys;
@@ -60,6 +62,7 @@ final class IndexScan implements Rows {
         this.counts = counts;
         this.plan = plan;
         this.execution = execution;
+        actual = execution.statistics(plan);
         this.source = source;
         layout = source.layout();
         keys = layout.keys(plan.index().oid());
@@ -129,11 +132,14 @@ final class IndexScan implements Rows {
                 return filtered(row);
             }
             if (!entryFilter.isTrue(row, Evaluator.NO_ROW)) {
-                return null;
+                return removed();
             }
         }
         var rowKey = IndexKeys.rowKey(layout.table().storage(), key, value, offset);
-        var stored = isInBitmap(rowKey) ? source.get(rowKey) : null;
+        if (!isInBitmap(rowKey)) {
+            return removed();
+        }
+        var stored = source.get(rowKey);
         return stored == null || (mayBeStale && !standsFor(key, rowKey, stored))
                 ? null
                 : filtered(shape.of(rowKey, stored));
@@ -177,7 +183,17 @@ final class IndexScan implements Rows {
 
     private @Nullable Object @Nullable [] filtered(@Nullable Object[] row) {
         read++;
-        return filter == null || filter.isTrue(row, Evaluator.NO_ROW) ? shape.complete(row) : null;
+        return filter == null || filter.isTrue(row, Evaluator.NO_ROW)
+                ? shape.complete(row)
+                : removed();
+    }
+
+    /// Counts a row that a filter has rejected, and returns null.
+    private @Nullable Object @Nullable [] removed() {
+        if (actual != null) {
+            actual.removedByFilter++;
+        }
+        return null;
     }
 
     private @Nullable Object @Nullable [] nextEntry(KeyCursor cursor) {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.service.TableActivity.Kind;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class TableScan implements Rows {
 
     private final Execution execution;
+    private final @Nullable StepStatistics actual;
     private final ScanSource source;
 
     private final ScanProjection shape;
@@ -28,6 +30,7 @@ final class TableScan implements Rows {
             Plan.SeqScan plan, ScanSource source, Execution execution, TableCounts.Counts counts) {
         this.counts = counts;
         this.execution = execution;
+        actual = execution.statistics(plan);
         this.source = source;
 
         shape = new ScanProjection(source, plan.columns(), plan.filter());
@@ -46,6 +49,9 @@ final class TableScan implements Rows {
             @Nullable Object[] row = shape.of(rows);
             if (filter == null || filter.isTrue(row, Evaluator.NO_ROW)) {
                 return shape.complete(row);
+            }
+            if (actual != null) {
+                actual.removedByFilter++;
             }
         }
         return null;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.type.Bytes;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TidScan implements Rows {
 
     private final Execution execution;
+    private final @Nullable StepStatistics actual;
     private final ScanSource source;
     private final byte[] prefix;
     private final ScanProjection shape;
@@ -28,6 +30,7 @@ final class TidScan implements Rows {
 
     TidScan(Plan.IndexScan plan, ScanSource source, Execution execution) {
         this.execution = execution;
+        actual = execution.statistics(plan);
         this.source = source;
         prefix = source.layout().rowPrefix();
         shape = new ScanProjection(source, plan.columns(), plan.filter());
@@ -48,6 +51,9 @@ final class TidScan implements Rows {
                 @Nullable Object[] row = shape.of(key, stored);
                 if (filter.isTrue(row, Evaluator.NO_ROW)) {
                     return shape.complete(row);
+                }
+                if (actual != null) {
+                    actual.removedByFilter++;
                 }
             }
         }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.index.TokenIndex;
 import dev.mainstay.sql.index.TokenQuery;
@@ -28,6 +29,7 @@ final class TokenScan implements Rows {
     private final Plan.IndexScan plan;
     private final ScanSource source;
     private final Execution execution;
+    private final @Nullable StepStatistics actual;
     private final TableCounts.Counts counts;
     private final TokenIndex tokens;
     private final ScanProjection shape;
@@ -51,6 +53,7 @@ final class TokenScan implements Rows {
         this.plan = plan;
         this.source = source;
         this.execution = execution;
+        actual = execution.statistics(plan);
         this.counts = counts;
         tokens = Objects.requireNonNull(source.layout().keys(plan.index().oid()).tokens());
         shape = new ScanProjection(source, plan.columns(), plan.filter());
@@ -97,6 +100,9 @@ final class TokenScan implements Rows {
             read++;
             if (row != null && filter.isTrue(row, Evaluator.NO_ROW)) {
                 return shape.complete(row);
+            }
+            if (actual != null) {
+                actual.removedByFilter++;
             }
         }
         return null;

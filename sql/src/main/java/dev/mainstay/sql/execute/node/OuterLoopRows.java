@@ -3,6 +3,7 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class OuterLoopRows implements Rows {
 
     private final Execution execution;
+    private final @Nullable StepStatistics actual;
     private final boolean isFull;
     private final Rows left;
     private final Rows right;
@@ -30,6 +32,7 @@ final class OuterLoopRows implements Rows {
 
     OuterLoopRows(Plan.NestedLoop loop, Execution execution) {
         this.execution = execution;
+        actual = execution.statistics(loop);
         isFull = loop.kind() == JoinKind.FULL;
         left = execution.open(loop.left());
         right = execution.open(loop.right());
@@ -87,6 +90,9 @@ final class OuterLoopRows implements Rows {
                 matched.set(number);
                 System.arraycopy(inner, 0, output, leftWidth, output.length - leftWidth);
                 return true;
+            }
+            if (actual != null) {
+                actual.removedByJoinFilter++;
             }
         }
         return false;

@@ -3,6 +3,7 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.type.PgRecord;
@@ -21,6 +22,7 @@ final class SystemRows implements Rows {
 
     private final Plan.SystemScan scan;
     private final Execution execution;
+    private final @Nullable StepStatistics actual;
     private final Evaluator condition;
     private final Evaluator[] pins;
     private final @Nullable Object[] output;
@@ -30,6 +32,7 @@ final class SystemRows implements Rows {
     SystemRows(Plan.SystemScan scan, Execution execution) {
         this.scan = scan;
         this.execution = execution;
+        actual = execution.statistics(scan);
         condition = Evaluators.condition(scan.filter(), execution);
         pins = Evaluators.compile(scan.pins().stream().map(Plan.Pin::value).toList(), execution);
         output = new @Nullable Object[scan.width()];
@@ -46,6 +49,9 @@ final class SystemRows implements Rows {
             }
             if (condition.isTrue(output, Evaluator.NO_ROW)) {
                 return output;
+            }
+            if (actual != null) {
+                actual.removedByFilter++;
             }
         }
         return null;

@@ -123,13 +123,16 @@ final class ExplainDocument {
         if (measured != null) {
             run(fields, measured.of(node.plan));
         }
-        node.details.forEach((label, value) ->
-                fields.put(
-                        label.replace("\0", " "),
-                        value instanceof Integer number ? count(number) : value));
-        if (measured != null) {
-            node.notes(measured).forEach((label, text) -> note(fields, label, text));
-        }
+        node.fields(measured, true)
+                .forEach((label, value) -> {
+                    if (node.details.containsKey(label)) {
+                        fields.put(
+                                label.replace("\0", " "),
+                                value instanceof Integer number ? count(number) : value);
+                    } else {
+                        note(fields, label, value.toString());
+                    }
+                });
         usage(fields, measured == null ? null : measured.of(node.plan));
         if (!node.children.isEmpty()) {
             var children = new ArrayList<Object>();

@@ -63,7 +63,7 @@ final class ExplainNode {
     }
 
     /// Returns the notes of EXPLAIN ANALYZE for all steps that this node covers.
-    Map<String, String> notes(ActualFigures.Source measured) {
+    private Map<String, String> notes(ActualFigures.Source measured) {
         var notes = new LinkedHashMap<String, String>();
         for (var part : covered) {
             var run = measured.of(part);
@@ -76,6 +76,28 @@ final class ExplainNode {
             notes.putAll(run.notes());
         }
         return notes;
+    }
+
+    /// Returns the details, each filter followed by the number of rows that it has removed, and
+    /// then the other notes of EXPLAIN ANALYZE.
+    ///
+    /// @param showsZero whether a filter that has removed no row has a count too
+    Map<String, Object> fields(ActualFigures.@Nullable Source measured, boolean showsZero) {
+        if (measured == null) {
+            return details;
+        }
+        var notes = notes(measured);
+        var fields = new LinkedHashMap<String, Object>();
+        details.forEach((label, value) -> {
+            fields.put(label, value);
+            var removed = "Rows Removed by " + label;
+            if ((label.equals("Filter") || label.equals("Join Filter"))
+                    && (showsZero || notes.containsKey(removed))) {
+                fields.put(removed, notes.getOrDefault(removed, "0"));
+            }
+        });
+        notes.forEach(fields::putIfAbsent);
+        return fields;
     }
 
     ExplainNode kind(String label, Object value) {

@@ -94,13 +94,10 @@ final class TextLayout {
         }
         lines.add(line.toString());
         indent++;
-        for (var detail : node.details.entrySet()) {
+        for (var detail : node.fields(run == null ? null : measured, false).entrySet()) {
             add(indent, detail.getKey().replace("\0", ""), detail.getValue());
         }
-        if (run != null && measured != null) {
-            for (var note : node.notes(measured).entrySet()) {
-                add(indent, note.getKey(), note.getValue());
-            }
+        if (run != null) {
             usage(indent, run.usage());
         }
         for (var child : node.children) {
