@@ -166,7 +166,7 @@ analyze t
                                         + " 1 = x.b)"))
                 .contains("hashed SubPlan");
         assertThat(plan("select * from t x where a = 1 or exists (select from t where id = x.b)"))
-                .doesNotContain("hashed");
+                .contains("alternatives: SubPlan 1 or hashed SubPlan 2");
     }
 
     @Test

@@ -395,14 +395,24 @@ final class ChildPaths {
         double startup = 0;
         double total = 0;
         double rows = 0;
+        double filtering = 0;
+        var conditions = BaseTable.expressions(given);
+        double passing = tablePaths.selectivity.of(conditions);
         for (var part : parts) {
             var cost = part.path().cost();
+            boolean isFiltered = part.path().requiredOuter() != outer;
+            double own = cost.total() + (isFiltered ? cost.rows() * Costs.of(conditions) : 0);
             startup += cost.startup() * share;
-            total += cost.total() * share;
-            rows += cost.rows() * share;
+            total += own * share;
+            rows += cost.rows() * share * (isFiltered ? passing : 1);
+            filtering += isFiltered ? own * share : 0;
         }
         if (mergeKeys.isEmpty()) {
-            startup = parts.isEmpty() ? 0 : parts.getFirst().path().cost().startup();
+            // An outer row without a partner reads all of a child that has no index for the join.
+            startup =
+                    parts.isEmpty()
+                            ? 0
+                            : Math.max(filtering, parts.getFirst().path().cost().startup());
         } else {
             total += rows * Costs.TUPLE * Math.log(parts.size());
         }

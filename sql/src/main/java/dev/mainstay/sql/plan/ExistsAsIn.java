@@ -24,7 +24,6 @@ final class ExistsAsIn {
     /// other outer references.
     static Expr.@Nullable SubLink of(Query query) {
         return query.where == null
-                        || query.hasSubLinks
                         || !query.groupBy.isEmpty()
                         || !SemiJoinConversion.isOnlyWhere(query)
                 ? null
@@ -43,6 +42,7 @@ final class ExistsAsIn {
         }
         rewritten.range.addAll(query.range);
         rewritten.from = query.from;
+        rewritten.hasSubLinks = query.hasSubLinks;
         rewritten.where = Simplifier.conjunction(rest);
         return tests.isEmpty()
                 ? null
@@ -70,7 +70,8 @@ final class ExistsAsIn {
                 || ExprTree.contains(
                         call,
                         part ->
-                                part instanceof Expr.AggregateCall
+                                part instanceof Expr.SubLink
+                                        || part instanceof Expr.AggregateCall
                                         || part instanceof Expr.Grouping)) {
             return false;
         }

@@ -174,6 +174,7 @@ final class MinMaxByIndex {
                 false,
                 false,
                 call.type(),
-                -1);
+                -1,
+                null);
     }
 }

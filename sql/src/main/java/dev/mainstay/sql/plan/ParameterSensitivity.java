@@ -6,7 +6,10 @@ import dev.mainstay.sql.plan.tree.PlanTree;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Decides whether a statement is planned again for the parameter values of each run. PostgreSQL's
@@ -22,8 +25,7 @@ public final class ParameterSensitivity {
     ///
     /// @param hasSkewedColumn see [PlanContext#noteSkewedColumn]
     public static boolean isSensitive(Plan.Statement generic, boolean hasSkewedColumn) {
-        var roots = new ArrayList<>(generic.subPlans());
-        roots.add(generic.root());
+        var roots = roots(generic);
         var steps = steps(roots);
         var scans = scans(steps);
         if (scans.stream().allMatch(ParameterSensitivity::hasFixedSize)
@@ -62,6 +64,42 @@ public final class ParameterSensitivity {
                 && scan.range().isEmpty()
                 && scan.entries().bitmap() == null
                 && scan.table().indexes().stream().allMatch(index -> index.predicate() == null);
+    }
+
+    /// Returns the plans of the statement and of its subqueries. It leaves out the hashed
+    /// alternative of an EXISTS, which runs only where it pays, and the plans that the planner has
+    /// discarded.
+    private static List<Plan> roots(Plan.Statement statement) {
+        var roots = new ArrayList<>(List.of(statement.root()));
+        var seen = new BitSet();
+        IntConsumer add =
+                number -> {
+                    if (!seen.get(number)) {
+                        seen.set(number);
+                        roots.add(statement.subPlans().get(number));
+                    }
+                };
+        IntStream.range(0, statement.subPlans().size())
+                .filter(number -> statement.subPlans().get(number) instanceof Plan.Modify)
+                .forEach(add);
+        for (int i = 0; i < roots.size() && !statement.subPlans().isEmpty(); i++) {
+            for (var step : steps(List.of(roots.get(i)))) {
+                if (step instanceof Plan.CteScan scan) {
+                    add.accept(scan.plan());
+                }
+                PlanTree.expressions(step, expression -> subPlans(expression, add));
+            }
+        }
+        return roots;
+    }
+
+    private static void subPlans(Expr expression, IntConsumer to) {
+        if (expression instanceof Expr.SubPlan subPlan) {
+            to.accept(subPlan.plan());
+            ExprTree.each(subPlan.withAlternative(null), child -> subPlans(child, to));
+        } else {
+            ExprTree.each(expression, child -> subPlans(child, to));
+        }
     }
 
     private static List<Plan> steps(List<Plan> roots) {

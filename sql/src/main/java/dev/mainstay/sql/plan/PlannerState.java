@@ -23,6 +23,9 @@ final class PlannerState {
     /// Whether a query is being planned a second time, for [SubqueryPaths] or [MinMaxByIndex].
     boolean isReplanning;
 
+    /// How many EXISTS were also planned as a hashed IN.
+    int hashedExists;
+
     final Expansion expansion = new Expansion();
     private int parameters;
     private int stamps;

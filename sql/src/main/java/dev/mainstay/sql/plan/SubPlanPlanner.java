@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -14,7 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// whenever its value is needed, unless its parameters are unchanged since the last run.
 final class SubPlanPlanner {
 
-    /// An EXISTS that costs less for each outer row is not worth a hash table.
+    /// How many EXISTS of one statement are planned twice. Nested ones double the work at each
+    /// level.
+    private static final int HASHED_EXISTS_MAX = 32;
+
+    /// A few lookups are never worth the risk that the hash table is larger than estimated.
+    private static final int CORRELATED_RUNS_MIN = Thresholds.of(20, 1);
+
+    private static final int CORRELATED_RUNS_MAX = Thresholds.of(Integer.MAX_VALUE, 2);
+
+    /// An EXISTS that costs less for each outer row does not begin with a hash table.
     private static final double HASHED_EXISTS_COST_MIN = 2;
 
     /// The hash table of an EXISTS is slow once it spills, so it is only for so many estimated
@@ -41,26 +51,40 @@ final class SubPlanPlanner {
                 && !ExprTree.contains(test, Expr.SubPlan.class::isInstance)) {
             return comparedWithFields(planned, test);
         }
-        var hashed =
-                link.kind() == Expr.SubLinkKind.EXISTS ? hashed(link, planned, preprocessor) : null;
-        return hashed == null ? planned : new Expr.BooleanTest(hashed, true, false, 0);
+        return link.kind() == Expr.SubLinkKind.EXISTS
+                ? withHashed(link, planned, preprocessor)
+                : planned;
     }
 
-    /// Plans a correlated EXISTS as a hashed IN, if no index makes its runs much cheaper than that.
-    private Expr.@Nullable SubPlan hashed(
+    /// Plans a correlated EXISTS as a hashed IN too. How often an expression will be evaluated is
+    /// unknown, so the hash table is built only when the correlated runs have cost as much as it
+    /// will. That is at most twice the cost of the better choice.
+    private Expr withHashed(
             Expr.SubLink link, Expr.SubPlan correlated, ExpressionPreprocessor preprocessor) {
-        double each = cost(correlated).total();
         var in =
-                correlated.isVolatile() || each < HASHED_EXISTS_COST_MIN
+                correlated.isVolatile() || correlated.arguments().isEmpty()
                         ? null
                         : ExistsAsIn.of(link.query());
-        var planned = in == null ? null : subPlan(in, preprocessor);
-        return planned != null
-                        && planned.isHashed()
-                        && cost(planned).total() < 2 * each
-                        && cost(planned).rows() <= HASHED_EXISTS_ROWS_MAX
-                ? planned
-                : null;
+        var hashed =
+                in == null || level.planning.hashedExists++ >= HASHED_EXISTS_MAX
+                        ? null
+                        : subPlan(in, preprocessor);
+        if (hashed == null || !hashed.isHashed() || cost(hashed).rows() > HASHED_EXISTS_ROWS_MAX) {
+            return correlated;
+        }
+        double each = Math.max(IndexPaths.SEEK, Costs.firstRow(cost(correlated)));
+        double filling = cost(hashed).total() + cost(hashed).rows() * Costs.TUPLE;
+        if (cost(correlated).total() >= HASHED_EXISTS_COST_MIN
+                && cost(hashed).total() < 2 * cost(correlated).total()) {
+            return new Expr.BooleanTest(hashed, true, false, 0);
+        }
+        return correlated.withAlternative(
+                new Expr.SubPlan.Alternative(
+                        hashed,
+                        Math.clamp(
+                                (long) (filling / each),
+                                CORRELATED_RUNS_MIN,
+                                CORRELATED_RUNS_MAX)));
     }
 
     private Plan.Cost cost(Expr.SubPlan subPlan) {
@@ -100,7 +124,8 @@ final class SubPlanPlanner {
                 isHashed,
                 inner.isVolatile,
                 link.type(),
-                link.typmod());
+                link.typmod(),
+                null);
     }
 
     private static boolean isHashed(Expr.SubLink link, QueryLevel inner, @Nullable Expr test) {
@@ -138,7 +163,8 @@ final class SubPlanPlanner {
                         false,
                         compared.isVolatile(),
                         Oids.RECORD,
-                        -1);
+                        -1,
+                        null);
         return withFields(test, row, List.copyOf(types.keySet()));
     }
 

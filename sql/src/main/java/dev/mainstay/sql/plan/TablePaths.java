@@ -16,7 +16,7 @@ final class TablePaths {
     private static final int MOST_COMBINATIONS = 12;
 
     private final JoinGraph graph;
-    private final Selectivity selectivity;
+    final Selectivity selectivity;
     private final UsefulOrders useful;
     private final IndexPaths indexPaths;
 

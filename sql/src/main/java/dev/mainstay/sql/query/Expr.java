@@ -388,6 +388,8 @@ public sealed interface Expr {
     /// `plan`. The result is cached while the arguments stay the same; a volatile subplan is cached
     /// only if it has no parameters. With `isHashed`, ANY probes a hash table that the first run
     /// fills.
+    ///
+    /// @param alternative null except for a correlated EXISTS
     record SubPlan(
             SubLinkKind kind,
             @Nullable Expr test,
@@ -397,8 +399,27 @@ public sealed interface Expr {
             boolean isHashed,
             boolean isVolatile,
             int type,
-            int typmod)
-            implements Expr {}
+            int typmod,
+            @Nullable Alternative alternative)
+            implements Expr {
+        /// A hashed IN that is true exactly where its EXISTS is. It takes over once the correlated
+        /// subplan has been evaluated `runs` times.
+        public record Alternative(Expr hashed, long runs) {}
+
+        public SubPlan withAlternative(@Nullable Alternative other) {
+            return new SubPlan(
+                    kind,
+                    test,
+                    plan,
+                    parameters,
+                    arguments,
+                    isHashed,
+                    isVolatile,
+                    type,
+                    typmod,
+                    other);
+        }
+    }
 
     /// One key of an ORDER BY; `operator` is the `<` or `>` that sorts, `equality` its `=`.
     @Copyable

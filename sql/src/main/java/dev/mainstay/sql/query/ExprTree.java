@@ -87,6 +87,7 @@ public final class ExprTree {
             case Expr.SubPlan e -> {
                 visit(e.test(), to);
                 e.arguments().forEach(to);
+                visit(e.alternative() == null ? null : e.alternative().hashed(), to);
             }
             case Expr.Case _,
                     Expr.Subscript _,
@@ -220,7 +221,12 @@ public final class ExprTree {
                             e.isHashed(),
                             e.isVolatile(),
                             e.type(),
-                            e.typmod());
+                            e.typmod(),
+                            e.alternative() == null
+                                    ? null
+                                    : new Expr.SubPlan.Alternative(
+                                            by.apply(e.alternative().hashed()),
+                                            e.alternative().runs()));
             default -> throw new AssertionError(expression);
         };
     }

@@ -32,7 +32,7 @@ final class SubPlanEvaluators {
 
     private static Evaluator evaluator(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         return switch (subPlan.kind()) {
-            case EXISTS -> new SubPlanResult(subPlan, compiler, SubPlanEvaluators::exists);
+            case EXISTS -> exists(subPlan, compiler);
             case EXPR -> new SubPlanResult(subPlan, compiler, SubPlanEvaluators::single);
             case ARRAY, NESTED_ARRAY -> array(subPlan, compiler);
             case ANY, ALL ->
@@ -44,8 +44,21 @@ final class SubPlanEvaluators {
         };
     }
 
-    private static Object exists(Rows rows) {
-        return rows.next() != null;
+    private static Evaluator exists(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
+        var correlated = new SubPlanResult(subPlan, compiler, rows -> rows.next() != null);
+        var alternative = subPlan.alternative();
+        if (alternative == null) {
+            return correlated;
+        }
+        var hashed = compiler.compile(alternative.hashed());
+        var env = compiler.execution.env();
+        int stateVersion = env.stateVersion();
+        long[] runs = {0};
+        // The hash table is filled once, so it answers only under the first role and settings.
+        return (left, right) ->
+                runs[0]++ < alternative.runs() || env.stateVersion() != stateVersion
+                        ? correlated.value(left, right)
+                        : (Object) hashed.isTrue(left, right);
     }
 
     private static @Nullable Object single(Rows rows) {

@@ -106,6 +106,11 @@ final class ExplainExpressions {
         if (plan.parameters().isEmpty() && plan.test() == null) {
             return "$" + plan.plan();
         }
+        if (plan.alternative() != null
+                && plan.alternative().hashed() instanceof Expr.SubPlan hashed) {
+            return "(alternatives: SubPlan %d or hashed SubPlan %d)"
+                    .formatted(number, hashed.plan() + 1);
+        }
         return plan.isHashed() ? "(hashed SubPlan " + number + ")" : "(SubPlan " + number + ")";
     }
 
