@@ -52,7 +52,10 @@ final class Grammar {
         var sections = new HashMap<String, List<String>>();
         var name = "";
         try {
-            for (var line : Files.readAllLines(Path.of("src/test/resources/queries/grammar.txt"))) {
+            var folder = Path.of("src/test/resources/queries");
+            var lines = new ArrayList<>(Files.readAllLines(folder.resolve("grammar.txt")));
+            lines.addAll(Files.readAllLines(folder.resolve("plans.txt")));
+            for (var line : lines) {
                 if (line.startsWith("== ")) {
                     name = line.substring(3);
                 } else if (!line.isEmpty() && !line.startsWith("# ")) {

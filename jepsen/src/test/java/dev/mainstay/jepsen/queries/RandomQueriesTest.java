@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 /// | `sql.port`, `postgres.port`, `postgres.database` | servers that run already |
 ///
 /// Each finding is printed at once. At the end, all are written to `target/query-findings.sql`, and
-/// tolerated errors to `target/query-errors.sql`.
+/// tolerated errors to `target/query-errors.sql`. The comparison of plans writes
+/// `target/plan-findings.sql`.
 @Tag("blackbox")
 @Tag("queries")
 class RandomQueriesTest {
@@ -56,8 +57,29 @@ class RandomQueriesTest {
         run(true, ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 450);
     }
 
+    @Test
+    @Tag("long")
+    void plans_rarelyDoFarMoreWorkThanThoseOfPostgres() throws IOException {
+        run(
+                false,
+                ThreadLocalRandom.current().nextLong(1L << 40),
+                Integer.MAX_VALUE,
+                240,
+                RandomQueriesTest::comparePlans);
+    }
+
     /// @param isTiny whether the session is on a follower of a cluster with tiny thresholds
     private static void run(boolean isTiny, long seed, int rounds, int seconds) throws IOException {
+        run(isTiny, seed, rounds, seconds, RandomQueriesTest::compare);
+    }
+
+    private interface Comparison {
+        void run(Servers servers, long first, int rounds, Duration limit) throws IOException;
+    }
+
+    private static void run(
+            boolean isTiny, long seed, int rounds, int seconds, Comparison comparison)
+            throws IOException {
         var postgresPort = Integer.getInteger("postgres.port");
         var mainstayPort = Integer.getInteger("sql.port");
         try (var postgres = postgresPort == null ? PostgresServers.start(0, "fsync=off") : null;
@@ -67,7 +89,7 @@ class RandomQueriesTest {
                                 postgres == null ? postgresPort : postgres.port(0),
                                 System.getProperty("postgres.database", "postgres"),
                                 mainstay == null ? mainstayPort : sessionPort(mainstay))) {
-            compare(
+            comparison.run(
                     servers,
                     Long.getLong("queries.seed", seed),
                     Integer.getInteger("queries.rounds", rounds),
@@ -117,5 +139,20 @@ class RandomQueriesTest {
         if (!arePoliciesAlone) {
             assertThat(tally.shareOfQueriesWithRows()).isGreaterThan(0.4);
         }
+    }
+
+    private static void comparePlans(Servers servers, long first, int rounds, Duration limit)
+            throws IOException {
+        var tally = new PlanTally();
+        long deadline = System.nanoTime() + limit.toNanos();
+        long seed = first;
+        do {
+            new PlanRound(seed++, servers, tally).run();
+        } while (seed - first < rounds && System.nanoTime() - deadline < 0);
+        System.out.printf("seeds %d to %d: %s%n", first, seed - 1, tally);
+        Files.writeString(Path.of("target", "plan-findings.sql"), tally.report());
+        assertThat(tally.wrongAnswers()).isEmpty();
+        assertThat(tally.shareOfCostly()).as("see target/plan-findings.sql").isLessThan(0.03);
+        assertThat(tally.shareOfQuadratic()).as("see target/plan-findings.sql").isLessThan(0.005);
     }
 }

@@ -171,6 +171,16 @@ final class Servers implements AutoCloseable {
         return isOpen ? Verdict.OPEN : Verdict.DIFFERENT;
     }
 
+    /// Runs a statement under EXPLAIN ANALYZE in both servers, for two seconds at most.
+    Outcome explain(String sql) {
+        var statement =
+                Statement.command(
+                        "set local statement_timeout = '2s'; explain (analyze, costs off, timing"
+                                + " off, summary off) "
+                                + sql);
+        return new Outcome(Verdict.OPEN, run(postgres, statement), run(mainstay, statement));
+    }
+
     /// PostgreSQL 15 keeps a plan's policies after a role's memberships or attributes have changed.
     void discardPlansOfPostgres() {
         run(postgres, Statement.command("discard plans"));
