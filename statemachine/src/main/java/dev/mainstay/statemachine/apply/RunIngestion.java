@@ -8,7 +8,6 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.SortedRows;
-import java.util.function.BiConsumer;
 
 /// Applies an [Ingest]. A run that is alone in its entry and meets no stored row goes to the byte
 /// store whole. Any other run is written row by row, with the same verdict and the same state.
@@ -63,8 +62,9 @@ final class RunIngestion {
     private record Records(IngestRows run, long revision) implements SortedRows {
         long hashSum() {
             var sum = new long[1];
-            run.forEach((key, value) ->
-                    sum[0] += Hash64.of(Key.wrap(key), Version.ofSql(revision, value)));
+            run.forEachSlice((bytes, keyAt, keyLength, valueAt, valueLength) ->
+                    sum[0] +=
+                            Hash64.ofSql(revision, bytes, keyAt, keyLength, valueAt, valueLength));
             return sum[0];
         }
 
@@ -84,11 +84,13 @@ final class RunIngestion {
         }
 
         @Override
-        public void forEach(BiConsumer<byte[], byte[]> consumer) {
-            run.forEach((key, value) ->
-                    consumer.accept(
-                            key,
-                            VersionRecords.record(Key.wrap(key), Version.ofSql(revision, value))));
+        public byte[] valueHeader() {
+            return VersionRecords.record(run.first(), Version.ofSql(revision, new byte[0]));
+        }
+
+        @Override
+        public void forEachSlice(SliceConsumer consumer) {
+            run.forEachSlice(consumer);
         }
     }
 }

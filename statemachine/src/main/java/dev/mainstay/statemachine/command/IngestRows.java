@@ -5,6 +5,7 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.storage.SortedRows;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -81,9 +82,35 @@ public final class IngestRows {
 
     /// Passes each key and its value to the consumer, which may keep the arrays.
     public void forEach(BiConsumer<byte[], byte[]> consumer) {
-        for (var rows = new ByteSource(packed); rows.remaining() > 0; ) {
-            consumer.accept(rows.blob(), rows.blob());
+        forEachSlice((bytes, keyAt, keyLength, valueAt, valueLength) ->
+                consumer.accept(
+                        Arrays.copyOfRange(bytes, keyAt, keyAt + keyLength),
+                        Arrays.copyOfRange(bytes, valueAt, valueAt + valueLength)));
+    }
+
+    /// Passes each row without copying it.
+    public void forEachSlice(SortedRows.SliceConsumer consumer) {
+        for (int at = 0; at < packed.length; ) {
+            int keyLength = lengthAt(at);
+            int keyAt = at + lengthBytes(keyLength);
+            int valueLength = lengthAt(keyAt + keyLength);
+            int valueAt = keyAt + keyLength + lengthBytes(valueLength);
+            consumer.accept(packed, keyAt, keyLength, valueAt, valueLength);
+            at = valueAt + valueLength;
         }
+    }
+
+    /// Reads a varint that a [Builder] has written or [#decode] has checked.
+    private int lengthAt(int offset) {
+        int length = packed[offset] & 0x7F;
+        for (int at = offset, shift = 7; packed[at] < 0; shift += 7) {
+            length |= (packed[++at] & 0x7F) << shift;
+        }
+        return length;
+    }
+
+    private static int lengthBytes(int length) {
+        return (Integer.SIZE - Integer.numberOfLeadingZeros(length | 1) + 6) / 7;
     }
 
     void encode(ByteSink sink) {
@@ -93,18 +120,22 @@ public final class IngestRows {
     static IngestRows decode(ByteSource source) {
         var packed = source.blob();
         var rows = new ByteSource(packed);
-        byte[] first = {};
-        byte[] last = {};
+        var first = new ByteSource(packed).blob();
+        int lastAt = 0;
+        int lastEnd = 0;
         do {
-            var key = rows.blob();
-            if (!canFollow(last, key)) {
+            int length = rows.count(1);
+            int at = rows.offset();
+            rows.skip(length);
+            if (Arrays.compareUnsigned(packed, lastAt, lastEnd, packed, at, at + length) >= 0
+                    || packed[at] != Keyspace.TABLE) {
                 throw source.malformedBehind(rows.remaining(), "no next key of a run");
             }
-            first = last.length == 0 ? key : first;
-            last = key;
+            lastAt = at;
+            lastEnd = at + length;
             rows.skip(rows.count(1));
         } while (rows.remaining() > 0);
-        return new IngestRows(packed, first, last);
+        return new IngestRows(packed, first, Arrays.copyOfRange(packed, lastAt, lastEnd));
     }
 
     @Override

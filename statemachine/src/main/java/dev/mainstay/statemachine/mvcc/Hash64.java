@@ -16,13 +16,18 @@ public final class Hash64 {
     private Hash64() {}
 
     public static long of(long seed, byte[] bytes) {
-        long hash = seed + K1 * (bytes.length + 1L);
-        int at = 0;
-        for (; at + 8 <= bytes.length; at += 8) {
+        return of(seed, bytes, 0, bytes.length);
+    }
+
+    private static long of(long seed, byte[] bytes, int from, int length) {
+        long hash = seed + K1 * (length + 1L);
+        int end = from + length;
+        int at = from;
+        for (; at + 8 <= end; at += 8) {
             hash = step(hash, (long) LONG.get(bytes, at));
         }
         long tail = 0;
-        for (; at < bytes.length; at++) {
+        for (; at < end; at++) {
             tail = tail << 8 | (bytes[at] & 0xFF);
         }
         return finish(step(hash, tail));
@@ -39,6 +44,13 @@ public final class Hash64 {
         hash = step(hash, version.version());
         hash = step(hash, version.lease());
         return of(hash, version.value());
+    }
+
+    /// Equals [#of(Key, Version)] for a [Version#ofSql] whose key and value lie in one array.
+    public static long ofSql(
+            long revision, byte[] bytes, int keyAt, int keyLength, int valueAt, int valueLength) {
+        long hash = step(step(step(of(revision, bytes, keyAt, keyLength), revision), 1), 0);
+        return of(hash, bytes, valueAt, valueLength);
     }
 
     /// What a lease adds to a state sum.

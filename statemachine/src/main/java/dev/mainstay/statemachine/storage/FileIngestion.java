@@ -7,10 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileWriter;
 import org.rocksdb.Status;
 
 /// Adds sorted rows to RocksDB as a finished file, which usually goes straight to the last level.
@@ -38,7 +36,6 @@ final class FileIngestion {
     private final Flush flush;
     private long number;
     private long journalBytes;
-    private int firstValueSum;
 
     /// Makes all written batches durable.
     interface Flush {
@@ -95,7 +92,7 @@ final class FileIngestion {
             journal.clear();
         }
         try (var options = new IngestExternalFileOptions()) {
-            writeFile(rows);
+            int firstValueSum = SortedFileWriter.write(file, database.fileOptions(), rows);
             number++;
             var keys = new IngestJournal.Bounds(rows.firstKey(), rows.lastKey());
             journalBytes =
@@ -119,29 +116,5 @@ final class FileIngestion {
 
     private void storeNumber(RocksBatch batch) {
         batch.put(ColumnFamily.META, NUMBER_KEY, ByteBuffer.allocate(8).putLong(number).array());
-    }
-
-    private void writeFile(SortedRows rows) throws RocksDBException {
-        try (var env = new EnvOptions();
-                var writer = new SstFileWriter(env, database.fileOptions())) {
-            writer.open(file.toString());
-            var isFirst = new boolean[] {true};
-            rows.forEach((key, value) -> {
-                if (isFirst[0]) {
-                    isFirst[0] = false;
-                    firstValueSum = IngestJournal.checksum(value);
-                }
-                put(writer, key, value);
-            });
-            writer.finish();
-        }
-    }
-
-    private static void put(SstFileWriter writer, byte[] key, byte[] value) {
-        try {
-            writer.put(key, value);
-        } catch (RocksDBException e) {
-            throw RocksDatabase.failure("cannot write a file of loaded rows", e);
-        }
     }
 }

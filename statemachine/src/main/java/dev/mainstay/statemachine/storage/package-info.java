@@ -4,7 +4,7 @@
 ///
 /// - The interface: [ByteStore], [ByteReader], [ByteBatch], [ByteCursor], [ByteSnapshot],
 ///   [ColumnFamily], [SortedRows], [StorageFailure].
-/// - Bulk loads: [FileIngestion], [IngestJournal].
+/// - Bulk loads: [FileIngestion], [SortedFileWriter], [IngestJournal].
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].
 /// - Scans over tombstones: [EmptyRanges], [SkippingCursor].

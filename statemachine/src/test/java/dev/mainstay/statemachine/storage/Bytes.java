@@ -2,12 +2,13 @@ package dev.mainstay.statemachine.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Short words for tests that write text into a byte store.
@@ -80,8 +81,19 @@ final class Bytes {
         }
 
         @Override
-        public void forEach(BiConsumer<byte[], byte[]> consumer) {
-            keys.forEach(key -> consumer.accept(Bytes.bytes(key), value));
+        public byte[] valueHeader() {
+            return Arrays.copyOf(value, Math.min(1, value.length));
+        }
+
+        @Override
+        public void forEachSlice(SliceConsumer consumer) {
+            int header = valueHeader().length;
+            for (var text : keys) {
+                var key = Bytes.bytes(text);
+                var row = ByteBuffer.allocate(value.length + key.length).put(value).put(key);
+                consumer.accept(
+                        row.array(), value.length, key.length, header, value.length - header);
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,21 @@ final class FileIngestionTest {
             assertThat(store.gauges().get("bytes_on_disk")).isPositive();
             assertThat(all(store)).containsExactly("b", "c");
             assertThat(all(before)).isEmpty();
+        }
+    }
+
+    @Test
+    void anIngestedValue_ofAnySize_isStoredWhole() {
+        for (int size : new int[] {0, 1, 300, 16 << 10, (16 << 10) + 1}) {
+            var value = new byte[size];
+            new Random(size).nextBytes(value);
+            try (var batch = store.newBatch()) {
+                batch.putSorted(CURRENT, new Bytes.Rows(List.of(size + "-", size + "--"), value));
+                store.write(batch);
+            }
+
+            assertThat(store.get(CURRENT, Bytes.bytes(size + "-"))).isEqualTo(value);
+            assertThat(store.get(CURRENT, Bytes.bytes(size + "--"))).isEqualTo(value);
         }
     }
 
