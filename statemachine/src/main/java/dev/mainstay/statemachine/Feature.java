@@ -135,6 +135,9 @@ public enum Feature {
     /// A commit expects a row as another commit wrote it, whose verdict it does not know yet.
     EARLY_LOCK_RELEASE(4, "early lock release"),
 
+    /// Rows hold jsonb in a binary form that can be searched.
+    BINARY_JSONB(4, "the binary form of jsonb"),
+
     /// Every member refuses to read the history that an administrator has erased.
     ERASED_HISTORY(4, "ha.erase_history"),
 

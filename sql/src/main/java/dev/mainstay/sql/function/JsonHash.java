@@ -36,15 +36,16 @@ final class JsonHash {
                     mix(HashFunctions.hash(Types.get(Oids.NUMERIC), number.value()));
             case Json.Array array -> {
                 hash ^= ARRAY;
-                for (var element : array.elements()) {
+                for (var element : array.entries()) {
                     add(element);
                 }
             }
             case Json.Members members -> {
                 hash ^= OBJECT;
-                for (int i = 0; i < members.size(); i++) {
-                    mix(HashFunctions.hash(Types.get(Oids.TEXT), members.keys()[i]));
-                    add(members.values()[i]);
+                var values = members.entries().iterator();
+                for (var key : members.keys()) {
+                    mix(HashFunctions.hash(Types.get(Oids.TEXT), key));
+                    add(values.next());
                 }
             }
         }

@@ -71,7 +71,7 @@ record JsonbTokenizer(boolean hasKeys) implements Tokenizer {
                 }
                 tokens(values[i], place.child(keys[i]), to);
             }
-        } else if (value instanceof Json.Array(var elements, _)) {
+        } else if (value instanceof Json.Array(var elements)) {
             for (var element : elements) {
                 tokens(element, place, to);
             }

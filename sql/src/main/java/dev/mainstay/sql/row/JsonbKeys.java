@@ -26,8 +26,8 @@ final class JsonbKeys {
             case Json.Text(var text) -> CollatedKeys.write(sink.int1(2), text, collator);
             case Json.Numeral(var number) -> NumericKeys.write(sink.int1(3), number);
             case Json.Bool(var isTrue) -> sink.int1(4).int1(isTrue ? 1 : 0);
-            case Json.Array(var elements, _) -> {
-                sink.int1(5).int4(elements.length);
+            case Json.Array(var elements) -> {
+                sink.int1(5).int4(elements.size());
                 for (var element : elements) {
                     value(sink, element, collator);
                 }

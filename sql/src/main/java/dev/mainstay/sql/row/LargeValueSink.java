@@ -20,6 +20,11 @@ public interface LargeValueSink {
     /// Returns how many bytes the variable-size values within one row may take.
     int rowBytesMax();
 
+    /// Returns whether every reader of the row knows the forms of `Codec.storeSearchable`.
+    default boolean allowsSearchable() {
+        return false;
+    }
+
     /// Stores a value as chunks.
     LargeValue.Reference store(byte[] value);
 }

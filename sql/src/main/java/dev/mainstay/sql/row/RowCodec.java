@@ -67,7 +67,10 @@ public final class RowCodec implements RowFormat {
                 parts[i] = large.reference().encode();
                 outside.set(i);
             } else if (value != null && widths[i] == 0) {
-                parts[i] = forms[i].bytes(value);
+                parts[i] =
+                        sink.allowsSearchable()
+                                ? forms[i].searchableBytes(value)
+                                : forms[i].bytes(value);
                 if (parts[i].length > sink.rowBytesMax()) {
                     // Storing it at once leaves only one large copy in memory.
                     parts[i] = sink.store(parts[i]).encode();

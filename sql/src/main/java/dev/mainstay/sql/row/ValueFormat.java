@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /// Encodes the values of one type within a row, with a fixed or a variable size. Part of the disk
-/// format: a type's encoding never changes.
+/// format: a type's encodings never change.
 abstract class ValueFormat {
 
     private static final VarHandle INT2 =
@@ -52,6 +52,11 @@ abstract class ValueFormat {
     /// Encodes a value of a variable-size type.
     byte[] bytes(Object value) {
         throw new AssertionError("of fixed length");
+    }
+
+    /// Like [#bytes], in the form of `Codec.storeSearchable`.
+    byte[] searchableBytes(Object value) {
+        return bytes(value);
     }
 
     static ValueFormat of(PgType type) {
@@ -350,7 +355,8 @@ abstract class ValueFormat {
         }
     }
 
-    /// Uses the wire protocol's binary format, which never changes because drivers rely on it.
+    /// Uses the wire protocol's binary format, which never changes because drivers rely on it,
+    /// unless the type's codec has a stored form of its own.
     private static final class Wire extends Varying {
 
         private final PgType type;
@@ -363,6 +369,12 @@ abstract class ValueFormat {
         byte[] bytes(Object value) {
             Nesting.STORED_ROW.check(PgRecord.depthOf(value));
             return type.codec().store(value);
+        }
+
+        @Override
+        byte[] searchableBytes(Object value) {
+            Nesting.STORED_ROW.check(PgRecord.depthOf(value));
+            return type.codec().storeSearchable(value);
         }
 
         @Override

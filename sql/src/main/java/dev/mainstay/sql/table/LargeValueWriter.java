@@ -26,6 +26,7 @@ final class LargeValueWriter implements LargeValueSink {
     private final LastWrite lastWrite;
     private final RowLogger log;
     private final int rowBytesMax;
+    private final boolean allowsSearchable;
 
     LargeValueWriter(TableLayout layout, Execution execution, RowNumbers numbers, RowLogger log) {
         this.log = log;
@@ -35,6 +36,7 @@ final class LargeValueWriter implements LargeValueSink {
         this.numbers = numbers;
         var store = transaction.store();
         rowBytesMax = store.allows(Feature.LARGE_VALUES) ? store.rowBytesMax() : Integer.MAX_VALUE;
+        allowsSearchable = store.allows(Feature.BINARY_JSONB);
     }
 
     /// Encodes a new row. Its references belong to another row, as in a table rewrite, so their
@@ -93,6 +95,11 @@ final class LargeValueWriter implements LargeValueSink {
     @Override
     public int rowBytesMax() {
         return rowBytesMax;
+    }
+
+    @Override
+    public boolean allowsSearchable() {
+        return allowsSearchable;
     }
 
     @Override

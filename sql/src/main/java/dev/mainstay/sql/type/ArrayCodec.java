@@ -132,6 +132,11 @@ public record ArrayCodec(PgType element) implements Codec {
         return bytes(value, Codec::store);
     }
 
+    @Override
+    public byte[] storeSearchable(Object value) {
+        return bytes(value, Codec::storeSearchable);
+    }
+
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var array = (PgArray) value;
         var bytes = new CheckedByteStream(20 + array.elements().length * 8);

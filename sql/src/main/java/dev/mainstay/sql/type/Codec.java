@@ -37,6 +37,12 @@ public interface Codec {
         return encode(value);
     }
 
+    /// Like [#store], but writes each jsonb in its binary form, which release 0.3 cannot read.
+    /// [#load] reads both forms.
+    default byte[] storeSearchable(Object value) {
+        return store(value);
+    }
+
     /// Decodes what [#store] has written, from a part of an array that the result must not keep.
     default Object load(byte[] row, int from, int to) {
         return load(Arrays.copyOfRange(row, from, to));

@@ -31,6 +31,16 @@ public record CollatedCodec(PgType plain, Collator collator) implements Codec {
     }
 
     @Override
+    public byte[] storeSearchable(Object value) {
+        return plain.codec().storeSearchable(value);
+    }
+
+    @Override
+    public Object load(byte[] row, int from, int to) {
+        return plain.codec().load(row, from, to);
+    }
+
+    @Override
     public Object load(byte[] stored) {
         return plain.codec().load(stored);
     }

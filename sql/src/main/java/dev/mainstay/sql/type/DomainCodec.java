@@ -42,6 +42,16 @@ public record DomainCodec(int oid, Codec base, int baseTypmod) implements Codec 
     }
 
     @Override
+    public byte[] storeSearchable(Object value) {
+        return base.storeSearchable(value);
+    }
+
+    @Override
+    public Object load(byte[] row, int from, int to) {
+        return base.load(row, from, to);
+    }
+
+    @Override
     public Object load(byte[] stored) {
         return base.load(stored);
     }

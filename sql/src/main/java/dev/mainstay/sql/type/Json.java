@@ -31,38 +31,56 @@ public sealed interface Json extends Comparable<Json> {
         }
     }
 
-    record Array(Json[] elements, int depth) implements Json {
+    record Array(JsonEntries entries) implements Json {
 
         public static final Array EMPTY = new Array(new Json[0]);
 
-        public Array {
-            Interrupts.check();
-        }
-
         public Array(Json[] elements) {
-            this(elements, Nesting.JSON.check(depthAround(elements)));
+            this(parsed(elements, Nesting.JSON.check(depthAround(elements))));
         }
 
         /// Returns an array of any depth, for a reader that has counted the levels or reads
         /// storage.
         public static Array unlimited(Json[] elements) {
-            return new Array(elements, depthAround(elements));
+            return new Array(parsed(elements, depthAround(elements)));
+        }
+
+        private static JsonEntries parsed(Json[] elements, int depth) {
+            return new JsonEntries.Parsed(JsonEntries.Parsed.NO_KEYS, elements, depth);
+        }
+
+        @Override
+        public int depth() {
+            return entries.depth();
+        }
+
+        @Override
+        public @Nullable BinaryJson binary() {
+            return entries instanceof BinaryJson binary ? binary : null;
+        }
+
+        /// Returns all elements, which may decode them: see [JsonEntries].
+        public Json[] elements() {
+            return entries.values();
         }
 
         public int size() {
-            return elements.length;
+            return entries.size();
+        }
+
+        public Json get(int index) {
+            return entries.get(index);
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            Interrupts.check();
-            return other instanceof Array a && Arrays.equals(elements, a.elements);
+            return other instanceof Array array && compareInside(this, array, Collator.C) == 0;
         }
 
         @Override
         public int hashCode() {
             Interrupts.check();
-            return Arrays.hashCode(elements);
+            return Arrays.hashCode(elements());
         }
     }
 
@@ -84,6 +102,12 @@ public sealed interface Json extends Comparable<Json> {
             return entries.depth();
         }
 
+        @Override
+        public @Nullable BinaryJson binary() {
+            return entries instanceof BinaryJson binary ? binary : null;
+        }
+
+        /// Returns all keys, which may decode them: see [JsonEntries].
         public String[] keys() {
             return entries.keys();
         }
@@ -93,7 +117,7 @@ public sealed interface Json extends Comparable<Json> {
         }
 
         public int size() {
-            return keys().length;
+            return entries.size();
         }
 
         public @Nullable Json get(String key) {
@@ -107,10 +131,7 @@ public sealed interface Json extends Comparable<Json> {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            Interrupts.check();
-            return other instanceof Members o
-                    && Arrays.equals(keys(), o.keys())
-                    && Arrays.equals(values(), o.values());
+            return other instanceof Members o && compareInside(this, o, Collator.C) == 0;
         }
 
         @Override
@@ -123,6 +144,11 @@ public sealed interface Json extends Comparable<Json> {
     /// Returns how many containers nest in this value, itself included.
     default int depth() {
         return 0;
+    }
+
+    /// Returns the binary form of a container that was read from it, or else null.
+    default @Nullable BinaryJson binary() {
+        return null;
     }
 
     private static int depthAround(Json[] parts) {
@@ -167,7 +193,7 @@ public sealed interface Json extends Comparable<Json> {
             int otherSize = other instanceof Array a ? a.size() : 1;
             return size != otherSize ? Integer.compare(size, otherSize) : isArray ? 1 : -1;
         }
-        return compareInside(other, collator);
+        return compareInside(this, other, collator);
     }
 
     private static boolean isMembers(Json value) {
@@ -185,32 +211,45 @@ public sealed interface Json extends Comparable<Json> {
         };
     }
 
-    private int compareInside(Json other, Collator collator) {
+    private static int compareInside(Json one, Json other, Collator collator) {
         Interrupts.check();
-        return switch (this) {
+        var binary = one.binary();
+        var otherBinary = other.binary();
+        if (binary != null && otherBinary != null) {
+            return binary.compareTo(otherBinary, collator);
+        }
+        return switch (one) {
             case Text a when other instanceof Text b -> collator.compare(a.value, b.value);
             case Numeral a when other instanceof Numeral b -> a.value.compareTo(b.value);
             case Bool a when other instanceof Bool b -> Boolean.compare(a.value, b.value);
             case Array a when other instanceof Array b -> compare(a, b, collator);
             case Members a when other instanceof Members b -> compare(a, b, collator);
-            default -> Integer.compare(rank(), other.rank());
+            default -> Integer.compare(one.rank(), other.rank());
         };
     }
 
     private static int compare(Array a, Array b, Collator collator) {
         int order = Integer.compare(a.size(), b.size());
-        for (int i = 0; order == 0 && i < a.size(); i++) {
-            order = a.elements[i].compareInside(b.elements[i], collator);
+        var others = b.entries.iterator();
+        for (var elements = a.entries.iterator(); order == 0 && elements.hasNext(); ) {
+            order = compareInside(elements.next(), others.next(), collator);
         }
         return order;
     }
 
     private static int compare(Members a, Members b, Collator collator) {
         int order = Integer.compare(a.size(), b.size());
-        for (int i = 0; order == 0 && i < a.size(); i++) {
-            order = collator.compare(a.keys()[i], b.keys()[i]);
+        if (order != 0) {
+            return order;
+        }
+        var keys = a.keys();
+        var otherKeys = b.keys();
+        var values = a.entries.iterator();
+        var others = b.entries.iterator();
+        for (int i = 0; order == 0 && i < keys.length; i++) {
+            order = collator.compare(keys[i], otherKeys[i]);
             if (order == 0) {
-                order = a.values()[i].compareInside(b.values()[i], collator);
+                order = compareInside(values.next(), others.next(), collator);
             }
         }
         return order;

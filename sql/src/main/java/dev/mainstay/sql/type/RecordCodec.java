@@ -151,6 +151,11 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
         return bytes(value, Codec::store);
     }
 
+    @Override
+    public byte[] storeSearchable(Object value) {
+        return bytes(value, Codec::storeSearchable);
+    }
+
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var row = (PgRecord) value;
         var bytes = new CheckedByteStream(32);

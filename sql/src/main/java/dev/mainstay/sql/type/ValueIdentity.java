@@ -10,6 +10,13 @@ public final class ValueIdentity {
     private ValueIdentity() {}
 
     public static boolean isSame(@Nullable Object one, @Nullable Object other) {
+        if (one instanceof Json a && other instanceof Json b) {
+            var binary = a.binary();
+            var otherBinary = b.binary();
+            if (binary != null && otherBinary != null) {
+                return binary.isSame(otherBinary);
+            }
+        }
         return Objects.equals(one, other) && hasSameDigits(one, other);
     }
 

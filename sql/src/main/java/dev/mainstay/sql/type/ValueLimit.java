@@ -67,6 +67,11 @@ public final class ValueLimit {
         return text.split(separator, -1);
     }
 
+    /// Returns whether a value of this size is within the limit of [#check].
+    static boolean permits(long bytes) {
+        return bytes <= MAX_BYTES;
+    }
+
     /// Call before allocating `bytes` at once. Throws 53200 if that exceeds the limit or the node's
     /// free memory.
     public static void check(long bytes) {

@@ -49,9 +49,13 @@ public final class ValueSize {
 
     private static long ofJson(Json json) {
         Interrupts.check();
+        var binary = json.binary();
+        if (binary != null) {
+            return (long) HEADER + OTHER + binary.heapBytes();
+        }
         return switch (json) {
             case Json.Text(String text) -> HEADER + of(text);
-            case Json.Array(Json[] elements, _) -> HEADER + of(elements);
+            case Json.Array array -> OTHER + of(array.elements());
             case Json.Members members -> OTHER + of(members.keys()) + of(members.values());
             case Json.Numeral _ -> HEADER + OTHER;
             case Json.Bool _, Json.Null _ -> 0;

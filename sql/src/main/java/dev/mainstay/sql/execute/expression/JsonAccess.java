@@ -37,7 +37,7 @@ final class JsonAccess {
             return null;
         }
         int position = number < 0 ? number + array.size() : number;
-        return position >= 0 && position < array.size() ? array.elements()[position] : null;
+        return position >= 0 && position < array.size() ? array.get(position) : null;
     }
 
     private static @Nullable Integer number(String step) {
@@ -80,8 +80,8 @@ final class JsonAccess {
         int size = members.size();
         var keys = Arrays.copyOf(members.keys(), size + 1);
         var values = Arrays.copyOf(members.values(), size + 1);
-        System.arraycopy(members.keys(), position, keys, position + 1, size - position);
-        System.arraycopy(members.values(), position, values, position + 1, size - position);
+        System.arraycopy(keys, position, keys, position + 1, size - position);
+        System.arraycopy(values, position, values, position + 1, size - position);
         keys[position] = path[level];
         values[position] = buildPath(path, level + 1, value);
         return new Json.Members(keys, values);

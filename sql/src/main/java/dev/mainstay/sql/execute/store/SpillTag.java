@@ -20,7 +20,7 @@ final class SpillTag {
     static final int ARRAY = 14;
     static final int ROW = 15;
 
-    /// The binary form of the type's codec.
+    /// The stored form of the type's codec.
     static final int CODED = 16;
 
     /// An object that stays on the heap, by its number.

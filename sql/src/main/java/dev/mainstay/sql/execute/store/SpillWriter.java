@@ -129,7 +129,7 @@ final class SpillWriter {
         } else {
             one(SpillTag.CODED);
             number(interned.number(type));
-            array(type.codec().encode(value));
+            array(type.codec().storeSearchable(value));
         }
     }
 

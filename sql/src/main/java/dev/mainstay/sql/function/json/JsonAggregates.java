@@ -40,6 +40,10 @@ final class JsonAggregates {
 
     private static long sizeOf(Json value) {
         Interrupts.check();
+        var binary = value.binary();
+        if (binary != null) {
+            return VALUE_BYTES + binary.heapBytes();
+        }
         return switch (value) {
             case Json.Text text -> VALUE_BYTES + text.value().length();
             case Json.Array array -> VALUE_BYTES + sizeOf(array.elements());

@@ -114,10 +114,12 @@ final class JsonbChanges {
             case Json.Members members -> {
                 var keys = new CheckedList<String>();
                 var values = new CheckedList<Json>();
-                for (int i = 0; i < members.size(); i++) {
-                    if (!names.contains(members.keys()[i])) {
-                        keys.add(members.keys()[i]);
-                        values.add(members.values()[i]);
+                var all = members.entries().iterator();
+                for (var key : members.keys()) {
+                    var next = all.next();
+                    if (!names.contains(key)) {
+                        keys.add(key);
+                        values.add(next);
                     }
                 }
                 yield JsonReader.members(keys, values);
@@ -155,10 +157,12 @@ final class JsonbChanges {
             case Json.Members members -> {
                 var keys = new CheckedList<String>();
                 var values = new CheckedList<Json>();
-                for (int i = 0; i < members.size(); i++) {
-                    if (!(members.values()[i] instanceof Json.Null)) {
-                        keys.add(members.keys()[i]);
-                        values.add(stripNulls(members.values()[i]));
+                var all = members.entries().iterator();
+                for (var key : members.keys()) {
+                    var next = all.next();
+                    if (!(next instanceof Json.Null)) {
+                        keys.add(key);
+                        values.add(stripNulls(next));
                     }
                 }
                 yield JsonReader.members(keys, values);

@@ -9,7 +9,6 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.json.JsonWriter;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -62,7 +61,7 @@ final class JsonbFunctions {
             return null;
         }
         int place = index < 0 ? array.size() + index : index;
-        return place >= 0 && place < array.size() ? array.elements()[place] : null;
+        return place >= 0 && place < array.size() ? array.get(place) : null;
     }
 
     /// Returns the element at `index`, treating a top-level scalar as an array of one element.
@@ -115,7 +114,8 @@ final class JsonbFunctions {
 
     private static Iterator<@Nullable Object> elements(Json value, boolean isText) {
         if (value instanceof Json.Array array) {
-            return Arrays.stream(array.elements())
+            return IntStream.range(0, array.size())
+                    .mapToObj(array::get)
                     .<@Nullable Object>map(element -> isText ? show(element) : element)
                     .iterator();
         }
@@ -129,11 +129,12 @@ final class JsonbFunctions {
                     "cannot call jsonb_each" + (isText ? "_text" : "") + " on a non-object");
         }
         var types = isText ? JsonPathSteps.KEY_AND_TEXT : JsonPathSteps.KEY_AND_JSONB;
-        return IntStream.range(0, members.size())
+        var keys = members.keys();
+        var values = members.values();
+        return IntStream.range(0, keys.length)
                 .<@Nullable Object>mapToObj(i -> {
-                    var found = members.values()[i];
-                    return JsonPathSteps.pair(
-                            types, members.keys()[i], isText ? show(found) : found);
+                    var found = values[i];
+                    return JsonPathSteps.pair(types, keys[i], isText ? show(found) : found);
                 })
                 .iterator();
     }

@@ -30,9 +30,9 @@ final class JsonbPredicates {
     private static boolean exists(Json value, String key) {
         Interrupts.check();
         return switch (value) {
-            case Json.Members members -> members.indexOf(key) >= 0;
+            case Json.Members members -> members.entries().has(key);
             case Json.Array array -> {
-                for (var element : array.elements()) {
+                for (var element : array.entries()) {
                     if (element instanceof Json.Text t && t.value().equals(key)) {
                         yield true;
                     }
@@ -86,9 +86,11 @@ final class JsonbPredicates {
         if (members.size() < wanted.size()) {
             return false;
         }
-        for (int i = 0; i < wanted.size(); i++) {
-            var found = members.get(wanted.keys()[i]);
-            if (found == null || !isWithin(found, wanted.values()[i])) {
+        var keys = wanted.keys();
+        var values = wanted.values();
+        for (int i = 0; i < keys.length; i++) {
+            var found = members.get(keys[i]);
+            if (found == null || !isWithin(found, values[i])) {
                 return false;
             }
         }
@@ -96,7 +98,7 @@ final class JsonbPredicates {
     }
 
     private static boolean containsAll(Json.Array array, Json.Array wanted) {
-        for (var element : wanted.elements()) {
+        for (var element : wanted.entries()) {
             if (!hasElement(array, element)) {
                 return false;
             }
@@ -105,7 +107,7 @@ final class JsonbPredicates {
     }
 
     private static boolean hasElement(Json.Array array, Json wanted) {
-        for (var element : array.elements()) {
+        for (var element : array.entries()) {
             if (isWithin(element, wanted)) {
                 return true;
             }

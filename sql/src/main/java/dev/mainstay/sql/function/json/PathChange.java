@@ -65,18 +65,19 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
     }
 
     private Json in(Json.Members members, int level, String key) {
-        int index = members.indexOf(key);
+        var keys = members.keys();
+        int index = Arrays.binarySearch(keys, key, Json::compareKeys);
         if (index < 0) {
             return isLast(level) && kind.addsMissing() && value != null
                     ? new Json.Members(
-                            inserted(members.keys(), -1 - index, key),
+                            inserted(keys, -1 - index, key),
                             inserted(members.values(), -1 - index, value))
                     : members;
         }
         if (!isLast(level)) {
             var values = members.values().clone();
             values[index] = at(values[index], level + 1);
-            return new Json.Members(members.keys(), values);
+            return new Json.Members(keys, values);
         }
         if (kind.isInsert()) {
             throw SqlErrors.invalidParameter("cannot replace existing key")
@@ -87,7 +88,7 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
         }
         var values = members.values().clone();
         values[index] = value;
-        return new Json.Members(members.keys(), values);
+        return new Json.Members(keys, values);
     }
 
     static Json.Members without(Json.Members members, int index) {

@@ -27,8 +27,7 @@ final class JsonDocuments {
                     "wrong flag type, only arrays and scalars are allowed");
         }
         var found = new HashSet<String>();
-        for (var flag :
-                flags instanceof Json.Array(var elements, _) ? elements : new Json[] {flags}) {
+        for (var flag : flags instanceof Json.Array array ? array.elements() : new Json[] {flags}) {
             if (!(flag instanceof Json.Text(var name))) {
                 throw wrongFlag("flag array element is not a string");
             }

@@ -17,12 +17,23 @@ public final class JsonWriter {
 
     /// Returns the value on one line, with a blank after each comma and colon.
     public static String write(Json value) {
+        var binary = value.binary();
+        if (binary != null) {
+            return binary.text();
+        }
         var out = new StringBuilder();
         write(out, value);
         return out.toString();
     }
 
     public static void write(StringBuilder out, Json value) {
+        var binary = value.binary();
+        if (binary != null) {
+            var text = binary.text();
+            ValueLimit.check((long) out.length() + text.length());
+            out.append(text);
+            return;
+        }
         ValueLimit.check(out.length());
         switch (value) {
             case Json.Null _ -> out.append("null");
@@ -31,16 +42,19 @@ public final class JsonWriter {
             case Json.Text t -> quote(out, t.value());
             case Json.Array a -> {
                 out.append('[');
-                for (int i = 0; i < a.size(); i++) {
-                    write(i == 0 ? out : out.append(", "), a.elements()[i]);
+                var elements = a.elements();
+                for (int i = 0; i < elements.length; i++) {
+                    write(i == 0 ? out : out.append(", "), elements[i]);
                 }
                 out.append(']');
             }
             case Json.Members m -> {
                 out.append('{');
-                for (int i = 0; i < m.size(); i++) {
-                    quote(i == 0 ? out : out.append(", "), m.keys()[i]);
-                    write(out.append(": "), m.values()[i]);
+                var keys = m.keys();
+                var values = m.values();
+                for (int i = 0; i < keys.length; i++) {
+                    quote(i == 0 ? out : out.append(", "), keys[i]);
+                    write(out.append(": "), values[i]);
                 }
                 out.append('}');
             }
@@ -58,19 +72,22 @@ public final class JsonWriter {
         switch (value) {
             case Json.Array a -> {
                 out.append('[');
-                for (int i = 0; i < a.size(); i++) {
+                var elements = a.elements();
+                for (int i = 0; i < elements.length; i++) {
                     newLine(i == 0 ? out : out.append(','), depth + 1);
-                    pretty(out, a.elements()[i], depth + 1);
+                    pretty(out, elements[i], depth + 1);
                 }
                 newLine(out, depth);
                 out.append(']');
             }
             case Json.Members m -> {
                 out.append('{');
-                for (int i = 0; i < m.size(); i++) {
+                var keys = m.keys();
+                var values = m.values();
+                for (int i = 0; i < keys.length; i++) {
                     newLine(i == 0 ? out : out.append(','), depth + 1);
-                    quote(out, m.keys()[i]);
-                    pretty(out.append(": "), m.values()[i], depth + 1);
+                    quote(out, keys[i]);
+                    pretty(out.append(": "), values[i], depth + 1);
                 }
                 newLine(out, depth);
                 out.append('}');

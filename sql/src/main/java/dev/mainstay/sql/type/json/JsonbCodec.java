@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.BinaryInput;
+import dev.mainstay.sql.type.BinaryJson;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
@@ -11,7 +12,8 @@ import dev.mainstay.sql.type.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The codec of `jsonb`. Its binary form is a version number followed by the text.
+/// The codec of `jsonb`. On the wire, and in the rows that older releases wrote, a value is a
+/// version number followed by the text. Newer rows hold a [BinaryJson].
 final class JsonbCodec implements Codec {
 
     private static final int VERSION = 1;
@@ -39,6 +41,9 @@ final class JsonbCodec implements Codec {
 
     @Override
     public Object load(byte[] row, int from, int to) {
+        if (row[from] == BinaryJson.VERSION) {
+            return BinaryJson.load(row, from);
+        }
         if (to - from >= NodeHeap.LARGE) {
             return JsonReader.readUnlimited(BinaryInput.text(row, from + 1, to - from - 1));
         }
@@ -49,7 +54,14 @@ final class JsonbCodec implements Codec {
 
     @Override
     public Object load(byte[] stored) {
-        return load(stored, 0, stored.length);
+        return stored[0] == BinaryJson.VERSION
+                ? BinaryJson.load(stored)
+                : load(stored, 0, stored.length);
+    }
+
+    @Override
+    public byte[] storeSearchable(Object value) {
+        return BinaryJson.store((Json) value);
     }
 
     @Override

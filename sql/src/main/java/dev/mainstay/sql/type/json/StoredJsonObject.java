@@ -4,8 +4,8 @@ import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.JsonEntries;
 import org.jspecify.annotations.Nullable;
 
-/// The text of a jsonb object of a stored row, in which one value can be found without parsing the
-/// others. It has the form that [StoredJsonReader] describes.
+/// The text of a jsonb object that was stored before format 4, in which one value can be found
+/// without parsing the others. It has the form that [StoredJsonReader] describes.
 final class StoredJsonObject implements JsonEntries {
 
     /// After so many searches in the text, parsing it once is cheaper.

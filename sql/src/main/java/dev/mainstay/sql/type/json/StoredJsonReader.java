@@ -5,9 +5,9 @@ import dev.mainstay.sql.type.NumericCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads a jsonb value of a stored row. [JsonWriter] has written the text, so it is valid, its keys
-/// are sorted and unique, and a blank follows each comma and colon. Relying on that is several
-/// times as fast as [JsonReader].
+/// Reads a jsonb value that was stored as text. [JsonWriter] has written the text, so it is valid,
+/// its keys are sorted and unique, and a blank follows each comma and colon. Relying on that is
+/// several times as fast as [JsonReader].
 final class StoredJsonReader {
 
     private static final int FIRST_SIZE = 4;

@@ -22,6 +22,25 @@ final class JsonbOffset {
         this.wanted = wanted;
     }
 
+    /// Returns a copy in which each object is one Java object, as [#of] needs. A stored value makes
+    /// a new one at each access.
+    static Json withIdentities(Json value) {
+        return switch (value) {
+            case Json.Array array -> Json.Array.unlimited(withIdentities(array.elements()));
+            case Json.Members members ->
+                    Json.Members.unlimited(members.keys(), withIdentities(members.values()));
+            case Json.Null _, Json.Bool _, Json.Numeral _, Json.Text _ -> value;
+        };
+    }
+
+    private static Json[] withIdentities(Json[] values) {
+        var copies = values.clone();
+        for (int i = 0; i < copies.length; i++) {
+            copies[i] = withIdentities(values[i]);
+        }
+        return copies;
+    }
+
     /// Returns the offset of `wanted` in `root` in bytes, or 0 if `root` does not contain it.
     static int of(Json wanted, Json root) {
         var place = new JsonbOffset(wanted);

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.type.BinaryJson;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.json.path.JsonPath;
@@ -55,13 +56,17 @@ final class PathExecution {
             CallSite call) {
         isLax = path.isLax();
         ignoresStructure = isLax;
-        this.root = PathItem.of(root);
-        base = new Base(root, 0);
+        base = new Base(searched(root, path), 0);
+        this.root = PathItem.of(base.value);
         // The object of the variables has the id 1.
         lastBase = variables == null ? 0 : 1;
-        this.variables = variables;
+        this.variables = variables == null ? null : (Json.Members) searched(variables, path);
         this.usesZone = usesZone;
         this.call = call;
+    }
+
+    private static Json searched(Json value, JsonPath path) {
+        return path.hasKeyValue() ? JsonbOffset.withIdentities(value) : BinaryJson.borrow(value);
     }
 
     boolean find(Node node, Sink sink) {
@@ -159,7 +164,7 @@ final class PathExecution {
                 context,
                 item -> {
                     if (unwraps && isLax && item instanceof PathItem.Value(Json.Array array)) {
-                        for (var element : array.elements()) {
+                        for (var element : array.entries()) {
                             items.add(PathItem.of(element));
                         }
                     } else {
@@ -228,7 +233,7 @@ final class PathExecution {
                         || step == Method.TYPE
                         || step == Method.SIZE;
         if (unwraps && !isForArrays && item instanceof PathItem.Value(Json.Array array)) {
-            for (var element : array.elements()) {
+            for (var element : array.entries()) {
                 if (!follow(steps, index, PathItem.of(element), false, sink)) {
                     return false;
                 }
@@ -273,7 +278,7 @@ final class PathExecution {
 
     private boolean keys(PathItem item, Sink next) {
         if (item instanceof PathItem.Value(Json.Members members)) {
-            return all(members.values(), next);
+            return all(members.entries(), next);
         }
         if (!ignoresStructure) {
             throw PathErrors.wildcardOnNoObject();
@@ -281,7 +286,7 @@ final class PathExecution {
         return true;
     }
 
-    private static boolean all(Json[] values, Sink next) {
+    private static boolean all(Iterable<Json> values, Sink next) {
         for (var value : values) {
             if (!next.add(PathItem.of(value))) {
                 return false;
@@ -292,7 +297,7 @@ final class PathExecution {
 
     private boolean elements(PathItem item, Sink next) {
         if (item instanceof PathItem.Value(Json.Array array)) {
-            return all(array.elements(), next);
+            return all(array.entries(), next);
         }
         if (isLax) {
             return next.add(item);
@@ -324,8 +329,7 @@ final class PathExecution {
                 }
                 for (int i = Math.max(from, 0); i <= Math.min(to, size - 1); i++) {
                     innermostSize = outer;
-                    boolean wantsMore =
-                            next.add(array == null ? item : PathItem.of(array.elements()[i]));
+                    boolean wantsMore = next.add(array == null ? item : PathItem.of(array.get(i)));
                     innermostSize = size;
                     if (!wantsMore) {
                         return false;
@@ -365,11 +369,11 @@ final class PathExecution {
     }
 
     private static boolean below(Levels levels, Json value, int level, Sink next) {
-        var children =
+        Iterable<Json> children =
                 switch (value) {
-                    case Json.Array array -> array.elements();
-                    case Json.Members members -> members.values();
-                    default -> new Json[0];
+                    case Json.Array array -> array.entries();
+                    case Json.Members members -> members.entries();
+                    default -> List.of();
                 };
         int first = levels.first();
         int last = levels.last() == JsonPath.LAST_LEVEL ? Integer.MAX_VALUE : levels.last();

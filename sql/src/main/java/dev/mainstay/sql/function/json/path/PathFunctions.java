@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.type.BinaryJson;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TimeTz;
@@ -149,7 +150,7 @@ public final class PathFunctions {
     /// Converts an item to JSON. Dates and times become strings with their original offset.
     private static Json json(PathItem item) {
         return switch (item) {
-            case PathItem.Value(var json) -> json;
+            case PathItem.Value(var json) -> BinaryJson.keep(json);
             case PathItem.DateTime(var moment) -> {
                 var value = moment.value();
                 yield new Json.Text(

@@ -133,8 +133,9 @@ final class PathMethods {
         }
         var keys = new String[] {"id", "key", "value"};
         var id = Json.of(run.numberOf(members));
-        for (int i = 0; i < members.size(); i++) {
-            var values = new Json[] {id, new Json.Text(members.keys()[i]), members.values()[i]};
+        var all = members.entries().iterator();
+        for (var key : members.keys()) {
+            var values = new Json[] {id, new Json.Text(key), all.next()};
             if (!run.made(new Json.Members(keys, values), next)) {
                 return false;
             }

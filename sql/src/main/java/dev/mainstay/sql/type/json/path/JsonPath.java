@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonPath {
 
     /// @param isLax true in lax mode, which unwraps arrays and ignores structural errors
-    record Tree(boolean isLax, Node root) {}
+    record Tree(boolean isLax, Node root, boolean hasKeyValue) {}
 
     /// At least one of the two forms is known. Races are harmless: every thread would compute the
     /// same immutable value.
@@ -33,6 +33,11 @@ public final class JsonPath {
 
     public Node root() {
         return tree().root();
+    }
+
+    /// Returns whether the path calls `keyvalue()` anywhere.
+    public boolean hasKeyValue() {
+        return tree().hasKeyValue();
     }
 
     private Tree tree() {

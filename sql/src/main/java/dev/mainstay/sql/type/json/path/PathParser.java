@@ -35,6 +35,7 @@ final class PathParser {
     private int signs;
     private int filters;
     private int subscripts;
+    private boolean hasKeyValue;
 
     private PathParser(String input, boolean isLimited) {
         lexer = new PathLexer(input);
@@ -70,7 +71,7 @@ final class PathParser {
         if (parser.lexer.kind() != Kind.END) {
             throw parser.lexer.syntaxError();
         }
-        return new JsonPath.Tree(!isStrict, root);
+        return new JsonPath.Tree(!isStrict, root, parser.hasKeyValue);
     }
 
     static boolean isPredicate(Node node) {
@@ -363,6 +364,7 @@ final class PathParser {
             if (method.name().toLowerCase(Locale.ROOT).equals(lower)) {
                 lexer.next();
                 expect(")");
+                hasKeyValue |= method == Method.KEYVALUE;
                 return method;
             }
         }
