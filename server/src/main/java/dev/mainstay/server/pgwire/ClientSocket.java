@@ -2,22 +2,23 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.setting.SessionSettings;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketOption;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLEngine;
 import jdk.net.ExtendedSocketOptions;
 
-/// The input of an authenticated client, with the settings that detect a client that is gone:
+/// The socket of a client, with the settings that detect a client that is gone:
 /// `client_connection_check_interval` and `tcp_keepalives_*`.
 ///
 /// Java learns that a peer has closed only by reading. So while a statement runs, another thread
 /// reads ahead, and the connection's thread gets those bytes first.
-final class ClientSocket extends InputStream {
+final class ClientSocket {
 
     private static final int AHEAD_MAX = 64 << 10;
 
@@ -36,9 +37,15 @@ final class ClientSocket extends InputStream {
     private static final int COUNT_MAX = 127;
 
     private final Socket socket;
-    private final InputStream stream;
+    private final TcpTransport tcp;
 
-    /// Guards `stream`, `ahead` and the socket's timeout.
+    /// Replaced only during the login, before other threads use the socket.
+    private Transport transport;
+
+    /// The timeout of the connection's own thread; 0 for none.
+    private int timeoutMillis;
+
+    /// Guards `ahead` and all reads.
     private final ReentrantLock reading = new ReentrantLock();
 
     private ByteBuffer ahead = ByteBuffer.allocate(0);
@@ -51,24 +58,42 @@ final class ClientSocket extends InputStream {
     /// When bytes were last read ahead. Volatile: written by any thread that holds `reading`.
     private volatile long heardNanos = System.nanoTime();
 
-    /// @param stream the socket's, or that of TLS on top of it
-    ClientSocket(Socket socket, InputStream stream) {
+    ClientSocket(Socket socket) throws IOException {
         this.socket = socket;
-        this.stream = stream;
+        this.tcp = new TcpTransport(socket);
+        this.transport = tcp;
     }
 
-    @Override
-    public int read() throws IOException {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    /// Runs the server's side of the handshake, and encrypts all later traffic.
+    ///
+    /// @param consumed the bytes of the handshake that were read already
+    TlsTransport secure(SSLEngine engine, byte[] consumed) throws IOException {
+        var tls = new TlsTransport(engine, tcp, consumed);
+        tls.handshake();
+        transport = tls;
+        return tls;
     }
 
-    @Override
-    public int read(byte[] into, int from, int length) throws IOException {
+    /// Reads at least one byte, or returns -1 at the end of the stream. Throws
+    /// [SocketTimeoutException] after the time of [#setTimeout].
+    int read(byte[] into, int from, int length) throws IOException {
+        long began = timeoutMillis == 0 ? 0 : System.nanoTime();
+        int count = read(into, from, length, timeoutMillis);
+        while (count == 0) {
+            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) >= timeoutMillis) {
+                throw new SocketTimeoutException();
+            }
+            count = read(into, from, length, timeoutMillis);
+        }
+        return count;
+    }
+
+    /// See [Transport#read].
+    int read(byte[] into, int from, int length, int millis) throws IOException {
         reading.lock();
         try {
             if (!ahead.hasRemaining()) {
-                return stream.read(into, from, length);
+                return transport.read(into, from, length, millis);
             }
             int count = Math.min(length, ahead.remaining());
             ahead.get(into, from, count);
@@ -78,31 +103,45 @@ final class ClientSocket extends InputStream {
         }
     }
 
-    /// Like [#read(byte[], int, int)], but returns 0 if no byte arrives within `millis`.
-    int read(byte[] into, int from, int length, int millis) throws IOException {
+    /// See [TcpTransport#awaitInput]. The last read must have timed out, so that TLS has no whole
+    /// record left.
+    void awaitInput(int millis) throws IOException {
         reading.lock();
         try {
-            int timeout = socket.getSoTimeout();
-            socket.setSoTimeout(millis);
-            try {
-                return read(into, from, length);
-            } catch (SocketTimeoutException _) {
-                return 0;
-            } finally {
-                socket.setSoTimeout(timeout);
+            if (!ahead.hasRemaining()) {
+                tcp.awaitInput(millis);
             }
         } finally {
             reading.unlock();
         }
     }
 
-    void setTimeout(int millis) throws IOException {
+    void setTimeout(int millis) {
+        timeoutMillis = millis;
+    }
+
+    void write(byte[] bytes, int from, int length) throws IOException {
+        transport.write(bytes, from, length);
+    }
+
+    /// Gives up the empty buffers for reading.
+    void releaseInput() {
         reading.lock();
         try {
-            socket.setSoTimeout(millis);
+            ahead = ahead.hasRemaining() ? ahead : ByteBuffer.allocate(0);
+            transport.releaseInput();
         } finally {
             reading.unlock();
         }
+    }
+
+    void releaseOutput() {
+        transport.releaseOutput();
+    }
+
+    /// Any thread.
+    void close() throws IOException {
+        tcp.close();
     }
 
     /// Returns whether the client has closed the connection. Blocks for a millisecond. Any thread.
@@ -112,15 +151,7 @@ final class ClientSocket extends InputStream {
             return false;
         }
         try {
-            int timeout = socket.getSoTimeout();
-            socket.setSoTimeout(1);
-            try {
-                return readAhead();
-            } finally {
-                socket.setSoTimeout(timeout);
-            }
-        } catch (SocketTimeoutException _) {
-            return false;
+            return readAhead();
         } catch (IOException _) {
             return true;
         } finally {
@@ -149,9 +180,9 @@ final class ClientSocket extends InputStream {
         ahead = ahead.capacity() == 0 ? ByteBuffer.allocate(AHEAD_MAX) : ahead.compact();
         try {
             while (ahead.hasRemaining()) {
-                int count = stream.read(ahead.array(), ahead.position(), ahead.remaining());
-                if (count < 0) {
-                    return true;
+                int count = transport.read(ahead.array(), ahead.position(), ahead.remaining(), 1);
+                if (count <= 0) {
+                    return count < 0;
                 }
                 ahead.position(ahead.position() + count);
                 heardNanos = System.nanoTime();

@@ -6,7 +6,6 @@ import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.NodeHeap;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
@@ -24,7 +23,7 @@ final class MessageReader {
     /// A message is in memory three times: as bytes, as the statement's text, and as a value in it.
     private static final int COPIES = 3;
 
-    private InputStream stream;
+    private final ClientSocket stream;
     private final MessageBudget budget;
     private final ClientWaitTimer waiting;
     private byte[] buffer = new byte[INITIAL];
@@ -50,7 +49,7 @@ final class MessageReader {
     /// Small until the client is authenticated, so that it cannot fill the heap.
     private int messageMax = UNAUTHENTICATED_MAX;
 
-    MessageReader(InputStream stream, MessageBudget budget, ClientWaitTimer waiting) {
+    MessageReader(ClientSocket stream, MessageBudget budget, ClientWaitTimer waiting) {
         this.stream = stream;
         this.waiting = waiting;
         this.budget = budget;
@@ -69,15 +68,6 @@ final class MessageReader {
         return taken;
     }
 
-    InputStream source() {
-        return stream;
-    }
-
-    /// Replaces the stream from which the client is read.
-    void continueWith(InputStream other) {
-        stream = other;
-    }
-
     /// Lifts the size limit for unauthenticated clients.
     void allowLargeMessages() {
         messageMax = Integer.MAX_VALUE;
@@ -86,6 +76,33 @@ final class MessageReader {
     /// Returns whether bytes beyond the current message are buffered.
     boolean hasMore() {
         return next < end;
+    }
+
+    /// Returns whether [#readMessage] will find its message in the buffer.
+    boolean hasWholeMessage() {
+        return end - next > Integer.BYTES && intAt(next + 1) < end - next;
+    }
+
+    /// Waits until bytes are buffered or the stream has ended. Returns false if the client is
+    /// silent for `millis`. The buffer must have been read to its end.
+    boolean awaitInput(int millis) throws IOException {
+        release();
+        if (isStreaming || unread > 0) {
+            // `readMessage` must first skip the rest of a message that has failed.
+            return true;
+        }
+        if (buffer.length == 0) {
+            buffer = new byte[INITIAL];
+        }
+        int count = stream.read(buffer, 0, buffer.length, millis);
+        next = 0;
+        end = Math.max(0, count);
+        return count != 0;
+    }
+
+    /// Gives up the buffer after [#awaitInput] has returned false, until it is called again.
+    void releaseBuffer() {
+        buffer = new byte[0];
     }
 
     /// Returns whether a message of this type has begun to arrive behind the current one.
@@ -206,11 +223,11 @@ final class MessageReader {
     /// Waits during a COPY until a few bytes are buffered or the stream has ended. Returns false if
     /// the client is silent for `millis`.
     boolean awaitBuffered(int bytes, int millis) throws IOException {
-        while (end - next < bytes && stream instanceof ClientSocket socket) {
+        while (end - next < bytes) {
             System.arraycopy(buffer, next, buffer, 0, end - next);
             end -= next;
             next = 0;
-            int count = socket.read(buffer, end, buffer.length - end, millis);
+            int count = stream.read(buffer, end, buffer.length - end, millis);
             if (count <= 0) {
                 return count < 0;
             }

@@ -3,7 +3,6 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.sql.copy.ByteSlices;
 import dev.mainstay.sql.error.SqlErrors;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +18,7 @@ final class MessageWriter {
     /// PostgreSQL's limit.
     private static final long MESSAGE_MAX = 0x3FFF_FFFF;
 
-    private OutputStream stream;
+    private final ClientSocket stream;
     private final ClientWaitTimer waiting;
     private byte[] buffer = new byte[INITIAL];
     private int end;
@@ -34,14 +33,16 @@ final class MessageWriter {
     /// @param at its offset in the buffer
     private record Piece(int at, ByteSlices bytes) {}
 
-    MessageWriter(OutputStream stream, ClientWaitTimer waiting) {
+    MessageWriter(ClientSocket stream, ClientWaitTimer waiting) {
         this.stream = stream;
         this.waiting = waiting;
     }
 
-    /// Replaces the stream to which messages are written.
-    void continueWith(OutputStream other) {
-        stream = other;
+    /// Gives up the buffer if it is empty.
+    void releaseBuffer() {
+        if (end == 0) {
+            buffer = new byte[0];
+        }
     }
 
     /// Begins a message, which [#finish] ends.
@@ -179,7 +180,8 @@ final class MessageWriter {
 
     private void reserve(int bytes) {
         if (buffer.length - end < bytes) {
-            buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, end + bytes));
+            int size = Math.max(buffer.length * 2, INITIAL);
+            buffer = Arrays.copyOf(buffer, Math.max(size, end + bytes));
         }
     }
 
@@ -218,7 +220,8 @@ final class MessageWriter {
             for (var piece : pieces) {
                 stream.write(buffer, from, piece.at - from);
                 for (var slices = piece.bytes.slices().get().iterator(); slices.hasNext(); ) {
-                    stream.write(slices.next());
+                    var slice = slices.next();
+                    stream.write(slice, 0, slice.length);
                 }
                 from = piece.at;
             }

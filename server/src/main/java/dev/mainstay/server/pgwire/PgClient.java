@@ -5,6 +5,7 @@ import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.decode.CopyBoth;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.AuditedChange;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.ResultColumn;
@@ -80,8 +81,50 @@ final class PgClient implements SessionClient {
         return encoding;
     }
 
-    void setEncoding(String name) {
-        encoding = ClientEncoding.of(name);
+    /// Writes ParameterStatus for the settings that have changed.
+    void reportSettings(Session session) {
+        session.settings()
+                .report((name, value) -> {
+                    if (name.equals("client_encoding")) {
+                        encoding = ClientEncoding.of(value);
+                    }
+                    out.begin('S')
+                            .put(encoding.encodeLossy(name))
+                            .put(0)
+                            .put(encoding.encodeLossy(value))
+                            .put(0);
+                    finish();
+                });
+    }
+
+    /// Sends ReadyForQuery, and what is due before it.
+    void ready(Session session) throws IOException {
+        session.idle();
+        if (session.state() == 'I') {
+            deliver(session);
+        }
+        reportSettings(session);
+        out.begin('Z').put(session.state()).finish();
+        out.flush();
+    }
+
+    /// Writes the notifications that wait.
+    void deliver(Session session) throws IOException {
+        for (var next = session.context().inbox.poll();
+                next != null;
+                next = session.context().inbox.poll()) {
+            out.begin('A')
+                    .putInt(next.processId())
+                    .put(encoding.encodeLossy(next.channel()))
+                    .put(0)
+                    .put(encoding.encodeLossy(next.payload()))
+                    .put(0)
+                    .finish();
+        }
+    }
+
+    void sendError(SqlException error) throws IOException {
+        ErrorMessage.error(out, error, encoding);
     }
 
     @Override

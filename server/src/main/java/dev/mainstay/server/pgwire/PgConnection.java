@@ -5,29 +5,35 @@ import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.Login;
-import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.SessionStartup;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.support.Deadline;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client connection, from its startup packet to its end, on a thread of its own. PostgreSQL's
-/// counterpart is a backend's `PostgresMain`.
+/// One client connection, from its startup packet to its end. PostgreSQL's counterpart is a
+/// backend's `PostgresMain`.
+///
+/// A connection has one of the [dev.mainstay.sql.memory.SqlThreads] only while its client is busy.
+/// When the client falls silent, the connection is *parked*: it gives up its thread and its
+/// buffers, and a virtual thread waits for input. Whatever must wake a parked connection ends its
+/// input, and then any free thread continues. So there is always exactly one thread that will end
+/// the session.
 final class PgConnection implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PgConnection.class);
@@ -37,10 +43,13 @@ final class PgConnection implements Runnable {
     /// A terminated session waits this long for a client that does not read.
     private static final long ENDING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final Duration THREAD_RETRY = Duration.ofMillis(100);
+
     private final Socket socket;
     private final PgPort port;
     private final Sessions sessions;
     private final ClientWaitTimer waiting = new ClientWaitTimer();
+    private final ClientSocket incoming;
     private final MessageReader in;
     private final MessageWriter out;
     private final PgTls encryption;
@@ -59,10 +68,15 @@ final class PgConnection implements Runnable {
     private volatile boolean isAuthenticated;
 
     private volatile boolean isEnding;
-    private long readTimeoutMillis;
+
+    /// Guarded by `writing`, like the next field.
+    private boolean isParked;
+
+    /// Whether the port was asked for a session.
+    private boolean hasLoggedIn;
 
     /// Volatile: written by the connection's thread after authentication, read by the timer.
-    private volatile @Nullable ClientSocket admitted;
+    private volatile @Nullable MessageLoop loop;
 
     /// When the timer last checked the client, or found no statement running.
     private long checked = begun;
@@ -72,9 +86,10 @@ final class PgConnection implements Runnable {
         this.socket = socket;
         this.port = port;
         this.sessions = sessions;
-        this.in = new MessageReader(socket.getInputStream(), budget, waiting);
-        this.out = new MessageWriter(socket.getOutputStream(), waiting);
-        this.encryption = new PgTls(port.tls(), socket, in, out);
+        this.incoming = new ClientSocket(socket);
+        this.in = new MessageReader(incoming, budget, waiting);
+        this.out = new MessageWriter(incoming, waiting);
+        this.encryption = new PgTls(port.tls(), incoming, in);
         this.client = new PgClient(in, out, this::notifyLater, this::end, this::ifIdle);
     }
 
@@ -91,30 +106,43 @@ final class PgConnection implements Runnable {
         return key;
     }
 
+    /// What a thread does for the connection.
+    private interface Work {
+
+        /// Returns true if the connection is to be parked, and false if it ends.
+        boolean run() throws IOException;
+    }
+
     @Override
     public void run() {
+        serve(this::startUp);
+    }
+
+    private void serve(Work work) {
+        port.attach(this);
         writing.lock();
-        try (socket) {
-            socket.setTcpNoDelay(true);
-            socket.setKeepAlive(true);
-            startUp();
+        isParked = false;
+        try {
+            converse(work);
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("a SQL client's connection ended: {}", e.toString());
         } catch (RuntimeException | Error e) {
             LOG.error("a SQL client's connection failed", e);
         } finally {
+            if (!isParked) {
+                close();
+                in.close();
+                port.forget(this);
+            }
             writing.unlock();
-            in.close();
-            port.forget(this);
         }
     }
 
-    private void startUp() throws IOException {
-        try {
-            switch (StartupPackets.read(in, out, encryption)) {
-                case StartupPackets.Open open -> open(open);
-                case StartupPackets.Cancel cancel -> port.cancel(cancel.processId(), cancel.key());
-                case null -> {}
+    private void converse(Work work) throws IOException {
+        try (Closeable _ = this::endSessionUnlessParked) {
+            if (work.run()) {
+                park();
+                return;
             }
         } catch (SqlException e) {
             ErrorMessage.fatal(out, e, client.encoding());
@@ -123,7 +151,62 @@ final class PgConnection implements Runnable {
         encryption.end();
     }
 
-    private void open(StartupPackets.Open startup) throws IOException {
+    private void endSessionUnlessParked() {
+        if (isParked || !hasLoggedIn) {
+            return;
+        }
+        try (var session = client.session()) {
+            if (session != null) {
+                port.forget(session.processId());
+            }
+        } finally {
+            port.endSession(this);
+        }
+    }
+
+    private void park() {
+        var parked = Objects.requireNonNull(loop);
+        Objects.requireNonNull(client.session()).leaveThread();
+        in.releaseBuffer();
+        incoming.releaseInput();
+        releaseOutput();
+        int millis = parked.timeoutMillis(0);
+        port.detach(this);
+        Thread.ofVirtual().name("sql-parked").start(() -> resumeAtInput(parked, millis));
+        isParked = true;
+    }
+
+    private void releaseOutput() {
+        out.releaseBuffer();
+        incoming.releaseOutput();
+    }
+
+    private void resumeAtInput(MessageLoop parked, int millis) {
+        try {
+            incoming.awaitInput(millis);
+        } catch (IOException e) {
+            LOG.debug("an idle SQL client's connection ended: {}", e.toString());
+            close();
+        }
+        while (!port.tryStart(() -> serve(parked::run))) {
+            var _ = Deadline.in(THREAD_RETRY).park(THREAD_RETRY);
+        }
+    }
+
+    private boolean startUp() throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setKeepAlive(true);
+        switch (StartupPackets.read(in, out, encryption)) {
+            case StartupPackets.Open open -> {
+                return open(open).run();
+            }
+            case StartupPackets.Cancel cancel -> port.cancel(cancel.processId(), cancel.key());
+            case null -> {}
+        }
+        return false;
+    }
+
+    private MessageLoop open(StartupPackets.Open startup) throws IOException {
         var address = socket.getInetAddress();
         if (!encryption.isOn() && port.wantsTls(address)) {
             throw new SqlException(
@@ -150,32 +233,26 @@ final class PgConnection implements Runnable {
                         .authenticate(attempt, port.rule(attempt), catalog);
         var login = login(startup, role, address);
         in.allowLargeMessages();
-        var incoming = new ClientSocket(socket, in.source());
-        in.continueWith(incoming);
         isAuthenticated = true;
         if (!acceptsAnyNode(startup)) {
             port.awaitLeader();
         }
-        try (var session = port.openSession(this, login, client, startup.isReplication())) {
-            client.open(session, login);
-            if (startup.isReplication()) {
-                new SessionStartup(session).beginReplication(role);
-                client.allowStreams(new ReplicationStream(in, out, incoming, waiting, this::close));
-            }
-            new SessionStartup(session).begin(role, startup.parameters());
-            port.remember(session.processId(), this);
-            try {
-                reportSettings(session);
-                out.begin('K').putInt(session.processId()).putInt(key).finish();
-                ready(session);
-                admitted = incoming;
-                new MessageLoop(session, incoming).run();
-            } finally {
-                port.forget(session.processId());
-            }
-        } finally {
-            port.endSession(this);
+        hasLoggedIn = true;
+        var session = port.openSession(this, login, client, startup.isReplication());
+        client.open(session, login);
+        if (startup.isReplication()) {
+            new SessionStartup(session).beginReplication(role);
+            client.allowStreams(new ReplicationStream(in, out, incoming, waiting, this::close));
         }
+        new SessionStartup(session).begin(role, startup.parameters());
+        port.remember(session.processId(), this);
+        client.reportSettings(session);
+        out.begin('K').putInt(session.processId()).putInt(key).finish();
+        client.ready(session);
+        var opened =
+                new MessageLoop(session, client, port, incoming, in, out, writing, () -> isEnding);
+        loop = opened;
+        return opened;
     }
 
     private static boolean wantsNewest(StartupPackets.Open startup) {
@@ -194,8 +271,7 @@ final class PgConnection implements Runnable {
         return role != null && other != null && RoleMemberships.isMember(catalog, role, other);
     }
 
-    /// Closes the connection if authentication takes too long. A socket timeout is not used: once a
-    /// socket has had one, every later read takes three system calls instead of one.
+    /// Closes the connection if authentication takes too long.
     void checkAuthenticationTimeout(long now) {
         if (!isAuthenticated && now - begun > AUTHENTICATION_NANOS) {
             close();
@@ -205,9 +281,8 @@ final class PgConnection implements Runnable {
     /// Ends a running statement whose client is gone, checking as often as the session's
     /// `client_connection_check_interval` says. Called by the timer only; never blocks.
     void checkClient(long now) {
-        var incoming = admitted;
         var session = client.session();
-        if (incoming == null || session == null || !writing.isLocked()) {
+        if (loop == null || session == null || !writing.isLocked()) {
             checked = now;
             return;
         }
@@ -257,46 +332,6 @@ final class PgConnection implements Runnable {
                 socket.getLocalPort());
     }
 
-    private void reportSettings(Session session) {
-        session.settings()
-                .report((name, value) -> {
-                    if (name.equals("client_encoding")) {
-                        client.setEncoding(value);
-                    }
-                    var encoding = client.encoding();
-                    out.begin('S')
-                            .put(encoding.encodeLossy(name))
-                            .put(0)
-                            .put(encoding.encodeLossy(value))
-                            .put(0);
-                    client.finish();
-                });
-    }
-
-    private void ready(Session session) throws IOException {
-        session.idle();
-        if (session.state() == 'I') {
-            deliver(session);
-        }
-        reportSettings(session);
-        out.begin('Z').put(session.state()).finish();
-        out.flush();
-    }
-
-    private void deliver(Session session) throws IOException {
-        for (var next = session.context().inbox.poll();
-                next != null;
-                next = session.context().inbox.poll()) {
-            out.begin('A')
-                    .putInt(next.processId())
-                    .put(client.encoding().encodeLossy(next.channel()))
-                    .put(0)
-                    .put(client.encoding().encodeLossy(next.payload()))
-                    .put(0)
-                    .finish();
-        }
-    }
-
     /// Sends notifications and changed settings to an idle client at once, on a new thread that may
     /// block until the client reads. Any thread.
     void notifyLater() {
@@ -308,9 +343,12 @@ final class PgConnection implements Runnable {
         try {
             var session = client.session();
             if (session != null && session.state() == 'I' && !socket.isClosed()) {
-                deliver(session);
-                reportSettings(session);
+                client.deliver(session);
+                client.reportSettings(session);
                 out.flush();
+                if (isParked) {
+                    releaseOutput();
+                }
             }
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("a notification did not reach its client: {}", e.toString());
@@ -370,130 +408,9 @@ final class PgConnection implements Runnable {
     /// Closes the socket, even if the client is not reading. Any thread.
     void close() {
         try {
-            socket.close();
+            incoming.close();
         } catch (IOException e) {
             LOG.debug("a SQL client's connection did not close: {}", e.toString());
-        }
-    }
-
-    /// The loop over the messages of an authenticated client.
-    private final class MessageLoop {
-
-        private final Session session;
-        private final MessageDispatcher messages;
-        private final ClientSocket incoming;
-
-        /// After an error, all messages up to the next Sync are skipped.
-        private boolean isSkipping;
-
-        private MessageLoop(Session session, ClientSocket incoming) {
-            this.incoming = incoming;
-            this.session = session;
-            this.messages = new MessageDispatcher(session, client, in, out);
-        }
-
-        private void run() throws IOException {
-            while (true) {
-                if (port.isDraining() && session.state() == 'I' && !in.hasMore()) {
-                    throw ending();
-                }
-                int type;
-                try {
-                    type = next();
-                } catch (SqlException e) {
-                    fail(in.type(), e);
-                    continue;
-                } catch (SocketTimeoutException e) {
-                    throw idleTimeout();
-                }
-                if (isEnding) {
-                    throw ending();
-                }
-                if (type == -1 || type == 'X') {
-                    return;
-                }
-                handle(type);
-            }
-        }
-
-        /// Reads the next message. Other threads may write while this one waits.
-        private int next() throws IOException {
-            if (in.hasMore()) {
-                return in.readMessage();
-            }
-            long wanted = session.idleTimeoutMillis();
-            if (wanted != readTimeoutMillis) {
-                readTimeoutMillis = wanted;
-                incoming.setTimeout((int) wanted);
-            }
-            incoming.applyKeepalives(session.settings());
-            writing.unlock();
-            try {
-                return in.readMessage();
-            } finally {
-                writing.lock();
-            }
-        }
-
-        private void handle(int type) throws IOException {
-            if (isSkipping && type != 'S') {
-                return;
-            }
-            try {
-                if (messages.handle(type)) {
-                    isSkipping = false;
-                    ready(session);
-                }
-            } catch (SqlException e) {
-                fail(type, e);
-            } catch (StackOverflowError | OutOfMemoryError e) {
-                fail(type, SqlException.of(e));
-            } catch (MessageDispatcher.UnknownMessageException e) {
-                throw e.error();
-            } catch (UncheckedIOException e) {
-                throw e.getCause();
-            } catch (RuntimeException | AssertionError e) {
-                LOG.error("a statement failed in a way that it should not", e);
-                fail(type, SqlException.of(e));
-            }
-        }
-
-        private void fail(int type, SqlException error) throws IOException {
-            if (isEnding) {
-                // A shutdown error gives the reason; any other is only how the statement was
-                // stopped.
-                throw error.state() == SqlState.ADMIN_SHUTDOWN ? error : ending();
-            }
-            var explained = session.fail(error);
-            ErrorMessage.error(out, explained, client.encoding());
-            if (client.isOutOfSync()) {
-                throw SqlErrors.protocolViolation(
-                        "terminating connection because protocol synchronization was lost");
-            }
-            if (MessageDispatcher.needsReadyForQuery(type)) {
-                isSkipping = false;
-                ready(session);
-            } else {
-                isSkipping = true;
-            }
-        }
-
-        private SqlException ending() {
-            var eviction = session.context().interrupts.eviction();
-            if (eviction != null) {
-                return eviction;
-            }
-            return StatementErrors.terminated();
-        }
-
-        private SqlException idleTimeout() {
-            return session.state() == 'I'
-                    ? new SqlException(
-                            SqlState.IDLE_SESSION_TIMEOUT,
-                            "terminating connection due to idle-session timeout")
-                    : new SqlException(
-                            SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
-                            "terminating connection due to idle-in-transaction timeout");
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.server.pgwire;
 
+import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaFile;
@@ -7,6 +8,7 @@ import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.server.telemetry.FileHandles;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.SqlThreads;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
@@ -18,13 +20,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +44,10 @@ public final class PgPort implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(PgPort.class);
-    private static final int BACKLOG = 512;
+    private static final int BACKLOG = 4096;
+
+    /// While more connections have a thread, silent clients lose theirs sooner.
+    private static final int MANY_THREADS = 128;
 
     /// See [PendingConnections].
     private static final int PENDING_MAX = 500;
@@ -65,13 +71,17 @@ public final class PgPort implements AutoCloseable {
     private final AuthConfig auth;
     private final MessageBudget budget = new MessageBudget(MESSAGES_MAX, this::evictStalled);
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
+
+    /// The connections that are not parked.
+    private final Set<PgConnection> attached = ConcurrentHashMap.newKeySet();
+
+    private final Executor threads;
+    private final ThrottledWarnings warnings = new ThrottledWarnings();
     private final Map<Integer, PgConnection> byProcess = new ConcurrentHashMap<>();
     private final PendingConnections pending = new PendingConnections(PENDING_MAX, PENDING_GRACE);
 
     /// The connections that were accepted although file handles were short, the oldest first.
     private final Queue<PgConnection> spare = new ConcurrentLinkedQueue<>();
-
-    private final AtomicLong number = new AtomicLong();
 
     /// Volatile: set by the thread that stops the node.
     private volatile boolean isDraining;
@@ -80,7 +90,12 @@ public final class PgPort implements AutoCloseable {
     private volatile Runnable leaderWait = () -> {};
 
     private PgPort(
-            ServerSocket server, Sessions sessions, RemoteCancel remoteCancel, AuthConfig auth) {
+            ServerSocket server,
+            Sessions sessions,
+            RemoteCancel remoteCancel,
+            AuthConfig auth,
+            Executor threads) {
+        this.threads = threads;
         this.server = server;
         this.auth = auth;
         this.sessions = sessions;
@@ -133,7 +148,7 @@ public final class PgPort implements AutoCloseable {
     public static PgPort open(
             String host, int port, Sessions sessions, RemoteCancel remoteCancel, AuthConfig auth)
             throws IOException {
-        var server = new ServerSocket();
+        var server = ServerSocketChannel.open().socket();
         try {
             server.setReuseAddress(true);
             server.bind(new InetSocketAddress(host, port), BACKLOG);
@@ -141,22 +156,27 @@ public final class PgPort implements AutoCloseable {
             server.close();
             throw e;
         }
-        var opened = new PgPort(server, sessions, remoteCancel, auth);
+        var opened =
+                new PgPort(
+                        server,
+                        sessions,
+                        remoteCancel,
+                        auth,
+                        work -> SqlThreads.execute("sql-session", work));
         Thread.ofPlatform().name("sql-accept").daemon().start(opened::accept);
         return opened;
     }
 
     /// Returns a port that does not listen, and serves only the sockets that it [#adopt]s.
-    public static PgPort unbound(Sessions sessions) throws IOException {
-        return new PgPort(new ServerSocket(), sessions, (_, _, _) -> {}, AuthConfig.PLAIN);
+    ///
+    /// @param threads runs the work of connections on [SqlThreads]
+    public static PgPort unbound(Sessions sessions, Executor threads) throws IOException {
+        return new PgPort(new ServerSocket(), sessions, (_, _, _) -> {}, AuthConfig.PLAIN, threads);
     }
 
-    /// Takes over a connected socket, and returns the work of its connection. The caller runs that
-    /// on one of the [SqlThreads].
-    public Runnable adopt(Socket socket) throws IOException {
-        var connection = new PgConnection(socket, this, sessions, budget);
-        connections.add(connection);
-        return connection;
+    /// Takes over a connected socket.
+    public void adopt(Socket socket) throws IOException {
+        serve(new PgConnection(socket, this, sessions, budget));
     }
 
     public int port() {
@@ -223,14 +243,41 @@ public final class PgPort implements AutoCloseable {
     private void serve(PgConnection connection) {
         connections.add(connection);
         pending.add(connection);
-        try {
-            SqlThreads.unstarted("sql-" + number.incrementAndGet(), connection).start();
-        } catch (OutOfMemoryError e) {
-            // The system is out of threads. That is temporary, and must not halt the node.
-            LOG.warn("a SQL client could not connect: {}", e.toString());
+        if (!tryStart(connection)) {
             connection.close();
             forget(connection);
         }
+    }
+
+    /// Gives a connection's work a thread. Returns false if the system has none left, which is
+    /// temporary and must not halt the node.
+    boolean tryStart(Runnable work) {
+        try {
+            threads.execute(work);
+            return true;
+        } catch (SqlException e) {
+            if (warnings.isDue()) {
+                LOG.warn("has no thread for a SQL client: {}", e.toString());
+            }
+            return false;
+        }
+    }
+
+    void attach(PgConnection connection) {
+        attached.add(connection);
+    }
+
+    void detach(PgConnection connection) {
+        attached.remove(connection);
+    }
+
+    boolean hasManyThreads() {
+        return attached.size() > MANY_THREADS;
+    }
+
+    /// Returns how many connections have a thread.
+    public int threads() {
+        return attached.size();
     }
 
     /// Closes the connection that has held reserved memory longest for a stalled client.
@@ -253,6 +300,7 @@ public final class PgPort implements AutoCloseable {
     }
 
     void forget(PgConnection connection) {
+        attached.remove(connection);
         pending.remove(connection);
         spare.remove(connection);
         connections.remove(connection);
@@ -330,7 +378,7 @@ public final class PgPort implements AutoCloseable {
     ///
     /// @param now by [System#nanoTime]
     public void checkClients(long now) {
-        for (var connection : connections) {
+        for (var connection : attached) {
             connection.checkAuthenticationTimeout(now);
             connection.checkClient(now);
         }

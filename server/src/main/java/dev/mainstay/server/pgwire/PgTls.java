@@ -1,12 +1,9 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.server.security.Tls;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Socket;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// Switches a client's connection to TLS, after SSLRequest or by direct negotiation.
@@ -18,16 +15,16 @@ final class PgTls {
     private static final String PROTOCOL = "postgresql";
 
     private final @Nullable Tls tls;
-    private final Socket socket;
+    private final ClientSocket socket;
     private final MessageReader in;
-    private final MessageWriter out;
-    private @Nullable SSLSocket secured;
+    private @Nullable Secured secured;
 
-    PgTls(@Nullable Tls tls, Socket socket, MessageReader in, MessageWriter out) {
+    private record Secured(SSLEngine engine, TlsTransport transport) {}
+
+    PgTls(@Nullable Tls tls, ClientSocket socket, MessageReader in) {
         this.tls = tls;
         this.socket = socket;
         this.in = in;
-        this.out = out;
     }
 
     boolean isOn() {
@@ -41,48 +38,46 @@ final class PgTls {
 
     /// Runs the handshake after the response to SSLRequest.
     void begin() throws IOException {
-        secure(null);
+        secure(new byte[0]);
     }
 
     /// Runs a direct handshake, without SSLRequest. The client must name PostgreSQL by ALPN,
     /// because clients of other protocols could be tricked into connecting to this port.
     void beginDirect() throws IOException {
-        var secure = secure(new ByteArrayInputStream(in.takeAll()));
+        var secure = secure(in.takeAll());
         if (!PROTOCOL.equals(secure.getApplicationProtocol())) {
             throw new ProtocolViolation("direct TLS without ALPN " + PROTOCOL);
         }
     }
 
-    private SSLSocket secure(@Nullable InputStream read) throws IOException {
+    private SSLEngine secure(byte[] consumed) throws IOException {
         if (tls == null) {
             throw new ProtocolViolation("TLS is not configured");
         }
-        var secure = tls.accept(socket, read);
-        secure.setWantClientAuth(tls.requiresClientCertificate());
-        var parameters = secure.getSSLParameters();
+        var engine = tls.context().createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setWantClientAuth(tls.requiresClientCertificate());
+        var parameters = engine.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {PROTOCOL});
-        secure.setSSLParameters(parameters);
-        secure.startHandshake();
-        in.continueWith(secure.getInputStream());
-        out.continueWith(secure.getOutputStream());
-        secured = secure;
-        return secure;
+        engine.setSSLParameters(parameters);
+        secured = new Secured(engine, socket.secure(engine, consumed));
+        return engine;
     }
 
     /// Returns the client's certificate chain; null if it sent none.
     X509Certificate @Nullable [] clientChain() {
-        return secured == null ? null : Tls.peerChain(secured.getSession());
+        return secured == null ? null : Tls.peerChain(secured.engine.getSession());
     }
 
     /// See [Tls#endPoint]; null in plain text.
     byte @Nullable [] endPoint() {
-        return secured == null ? null : Tls.endPoint(secured.getSession());
+        return secured == null ? null : Tls.endPoint(secured.engine.getSession());
     }
 
     /// Shuts TLS down, so that the client sees a clean end.
     void end() throws IOException {
         if (secured != null) {
-            secured.close();
+            secured.transport.close();
         }
     }
 }

@@ -348,9 +348,4 @@ public final class Tls {
         secure.startHandshake();
         return secure;
     }
-
-    /// Starts TLS as the server. `read` holds the bytes that were already consumed, if any.
-    public SSLSocket accept(Socket connection, @Nullable InputStream read) throws IOException {
-        return (SSLSocket) context.getSocketFactory().createSocket(connection, read, true);
-    }
 }

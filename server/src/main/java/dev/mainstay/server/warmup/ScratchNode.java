@@ -33,8 +33,9 @@ import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.support.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -154,9 +155,18 @@ final class ScratchNode implements AutoCloseable {
         var engine = new SqlEngine(transactions, cluster);
         var sessions = new Sessions(transactions, new CatalogStore(), engine, 0, 10);
         closers.push(sessions::close);
-        var unbound = PgPort.unbound(sessions);
+        var unbound = PgPort.unbound(sessions, ScratchNode::startMuted);
         closers.push(unbound::close);
         return unbound;
+    }
+
+    private static void startMuted(Runnable work) {
+        Runnable muted =
+                () -> {
+                    MutedThreads.muteCurrent();
+                    work.run();
+                };
+        SqlThreads.unstarted("warmup-sql", muted).start();
     }
 
     /// Returns the client's end of a new connection. The port from which it comes exists only
@@ -164,20 +174,15 @@ final class ScratchNode implements AutoCloseable {
     Socket connect() throws IOException {
         var loopback = InetAddress.getLoopbackAddress();
         var client = new Socket();
-        try (var listener = new ServerSocket(0, 1, loopback)) {
+        try (var listener = ServerSocketChannel.open().socket()) {
+            listener.bind(new InetSocketAddress(loopback, 0), 1);
             client.connect(listener.getLocalSocketAddress(), (int) TIMEOUT.toMillis());
             var accepted = listener.accept();
             if (!accepted.getRemoteSocketAddress().equals(client.getLocalSocketAddress())) {
                 accepted.close();
                 throw new IOException("another process has connected to the warm-up");
             }
-            var connection = port.adopt(accepted);
-            Runnable muted =
-                    () -> {
-                        MutedThreads.muteCurrent();
-                        connection.run();
-                    };
-            SqlThreads.unstarted("warmup-sql", muted).start();
+            port.adopt(accepted);
             return client;
         } catch (IOException | RuntimeException e) {
             client.close();

@@ -7,6 +7,7 @@ import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 class PgTlsTest {
 
@@ -72,6 +74,21 @@ class PgTlsTest {
                 row.next();
                 assertThat(row.getString(1)).hasSize(100_000);
             }
+        }
+    }
+
+    @Test
+    void anEncryptedSession_goesOnAfterItWasParked() throws SQLException {
+        try (var listener = connect(far, "verify-full", "");
+                var other = connect(near, "disable", "")) {
+            Clients.answer(listener, "listen news");
+            Await.until("the session has no thread", () -> far.threads() == 0);
+
+            Clients.answer(other, "notify news");
+
+            assertThat(listener.unwrap(PGConnection.class).getNotifications(0)).hasSize(1);
+            var large = "x".repeat(100_000);
+            assertThat(Clients.answer(listener, "select '" + large + "'")).isEqualTo(large);
         }
     }
 

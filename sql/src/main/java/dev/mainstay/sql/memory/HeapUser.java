@@ -52,6 +52,9 @@ public final class HeapUser {
     /// Until the thread's count reaches this, the session cannot have grown beyond its quota.
     private long allocatedAtQuota;
 
+    /// The count of the thread that has left the session; -1 if the session has a thread.
+    private long allocatedAtLeave = -1;
+
     HeapUser(NodeHeap heap, Owner owner) {
         this.heap = heap;
         this.owner = owner;
@@ -63,6 +66,20 @@ public final class HeapUser {
         thread = Thread.currentThread().threadId();
         allocatedAtBegin = THREADS.getCurrentThreadAllocatedBytes();
         state = State.RUNNING;
+        if (allocatedAtLeave >= 0) {
+            long shift = allocatedAtBegin - allocatedAtLeave;
+            allocatedAtRequest += shift;
+            allocatedAtQuota += allocatedAtQuota == 0 ? 0 : shift;
+            allocatedAtLeave = -1;
+        }
+    }
+
+    /// Notes that the next message may run on another thread, which has another count of allocated
+    /// bytes.
+    public void leaveThread() {
+        if (allocatedAtLeave < 0) {
+            allocatedAtLeave = allocatedByThread();
+        }
     }
 
     /// Marks the end of the work on a message, including the cleanup after a failure.

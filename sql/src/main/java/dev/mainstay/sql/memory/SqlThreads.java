@@ -5,9 +5,11 @@ import dev.mainstay.statemachine.storage.StorageFailure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Makes every thread that touches users' values or definitions. Thread-safe.
@@ -24,8 +26,18 @@ public final class SqlThreads {
     private static final long STACK_BYTES = 32 << 20;
 
     private static final String IDLE = "sql-idle";
+
+    /// An idle thread keeps the stack that it has used, so the threads of a burst end soon.
+    private static final long IDLE_SECONDS = 10;
+
     private static final ExecutorService POOL =
-            Executors.newCachedThreadPool(work -> unstarted(IDLE, work));
+            new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    work -> unstarted(IDLE, work));
 
     private SqlThreads() {}
 

@@ -70,6 +70,10 @@ public final class InterruptScope implements HeapUser.Owner {
         }
     }
 
+    void leaveThread() {
+        heap.leaveThread();
+    }
+
     /// Like [#run], for work that counts as one statement for cancellation and timeout.
     public void runTimed(Runnable work) {
         run(() ->

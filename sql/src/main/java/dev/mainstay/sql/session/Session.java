@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// protocols, like `postgres.c`. Failures are `SqlException`s, and the caller must pass each to
 /// [#fail] before it calls anything else.
 ///
-/// Used by one thread, except for [#cancel] and [#terminate].
+/// Used by one thread at a time, except for [#cancel] and [#terminate]. The thread may change
+/// between two messages.
 public final class Session implements AutoCloseable {
 
     public static final @Nullable Object[] NO_ARGUMENTS = {};
@@ -250,6 +251,16 @@ public final class Session implements AutoCloseable {
         context.isInMultiStatementQuery = false;
         activity.idle(context.replication == null && context.login.address() != null);
         NodeHeap.OF_PROCESS.done();
+    }
+
+    /// Notes that the session's thread is about to wait for the client's next message.
+    public void awaitClient() {
+        NodeHeap.OF_PROCESS.done();
+    }
+
+    /// Notes that the calling thread leaves the idle session, and that another may continue it.
+    public void leaveThread() {
+        context.interrupts.leaveThread();
     }
 
     /// Returns the idle timeout that applies now, in milliseconds; 0 for no limit.

@@ -4,13 +4,16 @@ import dev.mainstay.server.gateway.WakeUp;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A single result that any thread delivers to the thread that created this object. A blocking
-/// queue would cost two locks, and every statement waits at least once.
+/// A single result that any thread delivers to the one thread that waits for it. A blocking queue
+/// would cost two locks, and every statement waits at least once.
 final class BlockingReply<T> implements WakeUp<T> {
 
     private static final long CHECK_NANOS = 25_000_000;
 
-    private final Thread waiter = Thread.currentThread();
+    /// Volatile: written by the thread that begins to wait. A session may have sent its command
+    /// from another thread, during an earlier statement.
+    private volatile Thread waiter = Thread.currentThread();
+
     private volatile @Nullable T value;
 
     @Override
@@ -22,6 +25,7 @@ final class BlockingReply<T> implements WakeUp<T> {
     }
 
     T take() throws InterruptedException {
+        waiter = Thread.currentThread();
         var given = value;
         while (given == null) {
             if (Thread.interrupted()) {
@@ -34,6 +38,7 @@ final class BlockingReply<T> implements WakeUp<T> {
     }
 
     void awaitUninterruptibly() {
+        waiter = Thread.currentThread();
         boolean isInterrupted = false;
         while (value == null) {
             LockSupport.park(this);
@@ -46,6 +51,7 @@ final class BlockingReply<T> implements WakeUp<T> {
 
     /// Like [#take()], but runs `check`, which may throw, every 25 ms while it waits.
     T take(Runnable check) throws InterruptedException {
+        waiter = Thread.currentThread();
         var given = value;
         while (given == null) {
             if (Thread.interrupted()) {

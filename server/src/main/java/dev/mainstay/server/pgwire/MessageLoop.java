@@ -1,0 +1,227 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.StatementErrors;
+import dev.mainstay.sql.session.Session;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The loop over the messages of an authenticated client. The loop returns when the client is
+/// silent, and another thread may continue it later. So it keeps all its state in fields.
+final class MessageLoop {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MessageLoop.class);
+
+    /// How long a silent client keeps its thread, unless the port has many threads.
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long SHORT_LINGER_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(TcpTransport.LINGER_MILLIS);
+
+    /// Stands for the type of a message that has not come.
+    private static final int SILENT = -2;
+
+    private final Session session;
+    private final PgClient client;
+    private final PgPort port;
+    private final ClientSocket socket;
+    private final MessageReader in;
+    private final MessageDispatcher messages;
+    private final Lock writing;
+    private final BooleanSupplier isEnding;
+
+    /// After an error, all messages up to the next Sync are skipped.
+    private boolean isSkipping;
+
+    /// Whether a wait for the client has begun, and when. The wait outlasts a thread.
+    private boolean isWaiting;
+
+    private long waitBeganNanos;
+
+    /// Whether the last wait outlasted its thread by far. The next one is then likely to be long
+    /// too.
+    private boolean wasLongWait = true;
+
+    private boolean isResumed;
+
+    /// @param writing the lock of the output, which the caller of [#run] holds
+    MessageLoop(
+            Session session,
+            PgClient client,
+            PgPort port,
+            ClientSocket socket,
+            MessageReader in,
+            MessageWriter out,
+            Lock writing,
+            BooleanSupplier isEnding) {
+        this.session = session;
+        this.client = client;
+        this.port = port;
+        this.socket = socket;
+        this.in = in;
+        this.messages = new MessageDispatcher(session, client, in, out);
+        this.writing = writing;
+        this.isEnding = isEnding;
+    }
+
+    /// Handles messages. Returns true if the client is silent, and false if it has left.
+    boolean run() throws IOException {
+        isResumed = isWaiting;
+        while (true) {
+            if (port.isDraining() && session.state() == 'I' && !in.hasMore() && !isWaiting) {
+                throw ending();
+            }
+            int type;
+            try {
+                type = next();
+            } catch (SqlException e) {
+                fail(in.type(), e);
+                continue;
+            } catch (SocketTimeoutException e) {
+                throw idleTimeout();
+            }
+            if (isEnding.getAsBoolean()) {
+                throw ending();
+            }
+            if (type == SILENT || type == -1 || type == 'X') {
+                return type == SILENT;
+            }
+            handle(type);
+        }
+    }
+
+    /// Reads the next message. Other threads may write while this one waits.
+    private int next() throws IOException {
+        if (in.hasWholeMessage()) {
+            return in.readMessage();
+        }
+        session.awaitClient();
+        socket.applyKeepalives(session.settings());
+        socket.setTimeout((int) session.idleTimeoutMillis());
+        boolean isBetweenMessages = !in.hasMore();
+        if (isBetweenMessages) {
+            writing.unlock();
+        }
+        try {
+            return !isBetweenMessages || linger() ? in.readMessage() : SILENT;
+        } finally {
+            socket.setTimeout(0);
+            if (isBetweenMessages) {
+                writing.lock();
+            }
+        }
+    }
+
+    /// Waits for the client as long as that is worth a thread, and returns whether input has come.
+    private boolean linger() throws IOException {
+        if (!isWaiting) {
+            isWaiting = true;
+            waitBeganNanos = System.nanoTime();
+        }
+        int millis = TcpTransport.LINGER_MILLIS;
+        if (wasLongWait && !isResumed && port.hasManyThreads()) {
+            millis = 1;
+        }
+        while (!in.awaitInput(timeoutMillis(millis))) {
+            if (isIdleTimeoutOver()) {
+                throw new SocketTimeoutException();
+            }
+            if (waitedNanos() >= LINGER_NANOS || port.hasManyThreads()) {
+                return false;
+            }
+        }
+        wasLongWait = isResumed && waitedNanos() >= SHORT_LINGER_NANOS;
+        isWaiting = false;
+        isResumed = false;
+        return true;
+    }
+
+    private long waitedNanos() {
+        return System.nanoTime() - waitBeganNanos;
+    }
+
+    private boolean isIdleTimeoutOver() {
+        long limit = session.idleTimeoutMillis();
+        return limit != 0 && TimeUnit.NANOSECONDS.toMillis(waitedNanos()) >= limit;
+    }
+
+    /// Returns how long to wait: `wanted`, or less if the idle timeout ends earlier. 0 means for
+    /// ever.
+    int timeoutMillis(int wanted) {
+        long limit = session.idleTimeoutMillis();
+        if (limit == 0) {
+            return wanted;
+        }
+        long left = limit - TimeUnit.NANOSECONDS.toMillis(waitedNanos());
+        return Math.clamp(left, 1, wanted == 0 ? Integer.MAX_VALUE : wanted);
+    }
+
+    private void handle(int type) throws IOException {
+        if (isSkipping && type != 'S') {
+            return;
+        }
+        try {
+            if (messages.handle(type)) {
+                isSkipping = false;
+                client.ready(session);
+            }
+        } catch (SqlException e) {
+            fail(type, e);
+        } catch (StackOverflowError | OutOfMemoryError e) {
+            fail(type, SqlException.of(e));
+        } catch (MessageDispatcher.UnknownMessageException e) {
+            throw e.error();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (RuntimeException | AssertionError e) {
+            LOG.error("a statement failed in a way that it should not", e);
+            fail(type, SqlException.of(e));
+        }
+    }
+
+    private void fail(int type, SqlException error) throws IOException {
+        if (isEnding.getAsBoolean()) {
+            // A shutdown error gives the reason; any other is only how the statement was
+            // stopped.
+            throw error.state() == SqlState.ADMIN_SHUTDOWN ? error : ending();
+        }
+        var explained = session.fail(error);
+        client.sendError(explained);
+        if (client.isOutOfSync()) {
+            throw SqlErrors.protocolViolation(
+                    "terminating connection because protocol synchronization was lost");
+        }
+        if (MessageDispatcher.needsReadyForQuery(type)) {
+            isSkipping = false;
+            client.ready(session);
+        } else {
+            isSkipping = true;
+        }
+    }
+
+    private SqlException ending() {
+        var eviction = session.context().interrupts.eviction();
+        if (eviction != null) {
+            return eviction;
+        }
+        return StatementErrors.terminated();
+    }
+
+    private SqlException idleTimeout() {
+        return session.state() == 'I'
+                ? new SqlException(
+                        SqlState.IDLE_SESSION_TIMEOUT,
+                        "terminating connection due to idle-session timeout")
+                : new SqlException(
+                        SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+                        "terminating connection due to idle-in-transaction timeout");
+    }
+}
