@@ -87,8 +87,7 @@ final class BulkLoad implements Rows {
                         0,
                         List.of(),
                         false,
-                        List.of(table.oid()),
-                        work.env().catalog().epoch());
+                        List.of(table.oid()));
         var load =
                 new BulkLoad(
                         given,

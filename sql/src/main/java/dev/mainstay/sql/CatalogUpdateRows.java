@@ -36,8 +36,7 @@ final class CatalogUpdateRows implements Rows {
                         statement.parameters(),
                         List.of(),
                         true,
-                        statement.relations(),
-                        statement.catalogEpoch());
+                        statement.relations());
         try (var input = Executor.open(query, execution)) {
             var values = Evaluators.compile(plan.values(), execution);
             for (var row = input.next(); row != null; row = input.next(), left++) {

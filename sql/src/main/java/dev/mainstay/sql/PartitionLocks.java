@@ -25,8 +25,8 @@ record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis sta
         return modes.isEmpty() ? null : new PartitionLocks(Map.copyOf(modes), statement);
     }
 
-    /// Takes the locks. Returns false if the statement must be planned again. The execution's `Env`
-    /// has the catalog for that then.
+    /// Takes the locks. Returns false if the catalog may have changed meanwhile. The execution's
+    /// `Env` has the newest catalog then.
     boolean take(Plan.Statement plan, Execution execution) {
         var tables = execution.transaction().tables();
         long grants = tables.grants();
@@ -37,9 +37,8 @@ record PartitionLocks(Map<Integer, Integer> modes, PlannedStatement.Analysis sta
             return true;
         }
         var _ = tables.renewView();
-        var newest = execution.env().newestCatalog();
-        execution.env().overrideCatalog(newest);
-        return newest.epoch() == plan.catalogEpoch();
+        execution.env().overrideCatalog(execution.env().newestCatalog());
+        return false;
     }
 
     private void lockBelow(Plan step, Execution execution) {

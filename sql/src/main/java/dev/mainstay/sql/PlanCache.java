@@ -1,7 +1,9 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.memory.DeepSize;
 import dev.mainstay.sql.policy.PolicyChoices;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.StatementSource;
@@ -10,7 +12,7 @@ import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Caches plans by statement text for as long as the catalog is unchanged. Thread-safe.
+/// Caches plans by statement text for as long as their [PlanDependencies] hold. Thread-safe.
 final class PlanCache {
 
     private static final long BYTES_KEPT = 48 << 20;
@@ -20,6 +22,7 @@ final class PlanCache {
     private static final long MEASURED_BYTES_MIN = 128 << 10;
 
     private static final int KEPT_LENGTH_MAX = 10_000;
+    private static final int MEASURED_OBJECTS_MAX = 100_000;
 
     /// Everything that a plan depends on, except for the catalog's contents.
     ///
@@ -94,15 +97,33 @@ final class PlanCache {
                 first == null || first.suitsRole(env)
                         ? key
                         : new Variant(key, first.policies().outcomesFor(env));
-        keep(plans, place, planned, allocated, key.text());
+        keep(plans, place, planned, planned.dependencies(), allocated, key.text());
     }
 
     /// Adds a plan of this text to any cache.
-    static <K, V> void keep(BoundedCache<K, V> cache, K key, V plan, long allocated, String text) {
+    ///
+    /// @param allocated 0 to measure the plan in any case
+    static <K, V> void keep(
+            BoundedCache<K, V> cache,
+            K key,
+            V plan,
+            PlanDependencies dependencies,
+            long allocated,
+            String text) {
         if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {
             cache.offer(key, plan, allocated + 2L * text.length());
         } else {
-            cache.put(key, plan);
+            // The read set refers to descriptors that the plan does not hold, such as all
+            // partitions.
+            var size =
+                    DeepSize.of(
+                            new Object[] {key, plan},
+                            CatalogReads.class::isInstance,
+                            MEASURED_OBJECTS_MAX);
+            cache.put(
+                    key,
+                    plan,
+                    size.isWhole() ? size.bytes() + dependencies.reads().bytes() : BYTES_KEPT);
         }
     }
 }

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// @param partitionLocks further locks that depend on the arguments, or null
 /// @param schemas the schemas that it names, on which the user needs USAGE
 /// @param routines the inlined functions, on which the user needs EXECUTE
+/// @param calls the users' functions that the generic plan calls, which need EXECUTE too
+/// @param dependencies says in which catalogs the plan is right
 /// @param policies decides for which roles the plan is right
 /// @param made when it was planned, by `System.nanoTime`
 /// @param past not null if the statement has FOR SYSTEM_TIME, so that this plan only describes it
@@ -53,6 +55,8 @@ record PlannedStatement(
         @Nullable PartitionLocks partitionLocks,
         List<Integer> schemas,
         List<Integer> routines,
+        List<Integer> calls,
+        PlanDependencies dependencies,
         ReadProof proof,
         boolean isSpeculative,
         PolicyChoices policies,
@@ -78,10 +82,12 @@ record PlannedStatement(
             List<ResultColumn> columns,
             StatementLocks locks,
             PolicyChoices policies,
-            long epoch) {
-        var plan =
-                new Plan.Statement(
-                        command, NOTHING, List.of(), 0, List.of(), true, List.of(), epoch);
+            PlanDependencies dependencies) {
+        // An interrupt must not be cached as the statement's plan.
+        if (failure.isInterrupt()) {
+            throw failure;
+        }
+        var plan = new Plan.Statement(command, NOTHING, List.of(), 0, List.of(), true, List.of());
         return new PlannedStatement(
                 plan,
                 failure,
@@ -95,6 +101,8 @@ record PlannedStatement(
                 null,
                 List.of(),
                 List.of(),
+                List.of(),
+                dependencies,
                 ReadProof.FIRST,
                 false,
                 policies,
@@ -105,7 +113,7 @@ record PlannedStatement(
 
     /// Whether a cache may still hand out the plan.
     boolean isCurrent(Env env) {
-        return catalogEpoch() == env.catalog().epoch() && !isOutdated(env.engine().activity());
+        return isValidIn(env.catalog()) && !isOutdated(env.engine().activity());
     }
 
     /// A plan expires when one of its tables has tripled, and else after a minute, since other
@@ -178,6 +186,8 @@ record PlannedStatement(
                 partitionLocks,
                 schemas,
                 routines,
+                calls,
+                dependencies,
                 proof,
                 isSpeculative,
                 policies,
@@ -233,7 +243,18 @@ record PlannedStatement(
 
     @Override
     public long catalogEpoch() {
-        return plan.catalogEpoch();
+        return dependencies.reads().epoch();
+    }
+
+    @Override
+    public boolean isValidIn(CatalogView catalog) {
+        return dependencies.holdIn(catalog);
+    }
+
+    /// Whether later statements with the same text may run this plan. They may not if reading a
+    /// literal has evaluated a domain's CHECK, which PostgreSQL does for each statement.
+    boolean isReusable() {
+        return dependencies.reads().isRepeatable();
     }
 
     @Override

@@ -43,11 +43,18 @@ final class RoutinePlans {
         var planned = planner.plan(source, types, recorder, work);
         // A plan that may analyze its statement again refers to this caller's variables.
         if (key != null
+                && planned.isReusable()
                 && planned.failure() == null
                 && planned.past() == null
                 && planned.partitionLocks() == null) {
             var entry = new Entry(planned, recorder.answers());
-            PlanCache.keep(plans, key, entry, HeapUser.allocatedByThread() - before, key.text());
+            PlanCache.keep(
+                    plans,
+                    key,
+                    entry,
+                    planned.dependencies(),
+                    HeapUser.allocatedByThread() - before,
+                    key.text());
         }
         return planned;
     }

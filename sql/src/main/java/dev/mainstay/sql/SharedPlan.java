@@ -60,6 +60,7 @@ record SharedPlan(PlannedStatement generic, @Nullable List<Expr> casts) {
                 query != null
                         && !generic.isSensitive()
                         && generic.past() == null
+                        && generic.isReusable()
                         && generic.policies().choices().isEmpty()
                         && generic.parameterTypes().stream().allMatch(t -> isPlain(t, catalog))
                         && generic.accesses().stream().allMatch(use -> isPlain(use, catalog))

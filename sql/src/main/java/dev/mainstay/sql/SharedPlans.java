@@ -17,10 +17,13 @@ final class SharedPlans {
     /// With tiny thresholds the first statement of a template already runs the shared plan.
     private static final boolean WAITS_FOR_REPEAT = Thresholds.of(1, 0) == 1;
 
+    /// @param dependencies those of the plan, and of the decision whether to share it
+    private record Entry(SharedPlan plan, PlanDependencies dependencies) {}
+
     private final StatementPlanner planner;
 
     /// The value is empty for a template that was seen once.
-    private final BoundedCache<PlanCache.PlanKey, Optional<SharedPlan>> plans =
+    private final BoundedCache<PlanCache.PlanKey, Optional<Entry>> plans =
             new BoundedCache<>(BYTES_KEPT);
 
     SharedPlans(StatementPlanner planner) {
@@ -38,15 +41,27 @@ final class SharedPlans {
             return null;
         }
         var known = plans.get(key);
-        if (known != null && known.isPresent() && known.get().generic().isCurrent(work.env())) {
-            return known.get();
+        var catalog = work.env().catalog();
+        if (known != null
+                && known.isPresent()
+                && known.get().dependencies.holdIn(catalog)
+                && known.get().plan.generic().isCurrent(work.env())) {
+            return known.get().plan;
         }
         if (WAITS_FOR_REPEAT && known == null) {
             plans.offer(key, Optional.empty(), 4L * key.text().length());
             return null;
         }
-        var made = plan(template, work, own.get());
-        plans.put(key, Optional.of(made));
+        var ownPlan = own.get();
+        var dependencies = new PlanDependencies(catalog);
+        var made = dependencies.reads().record(() -> plan(template, work, ownPlan));
+        PlanCache.keep(
+                plans,
+                key,
+                Optional.of(new Entry(made, dependencies)),
+                dependencies,
+                0,
+                key.text());
         return made;
     }
 

@@ -281,7 +281,7 @@ public final class SqlEngine implements Engine {
         if (known == null) {
             long before = HeapUser.allocatedByThread();
             known = planner.plan(source, types, null, work);
-            if (key != null && known.past() == null) {
+            if (key != null && known.past() == null && known.isReusable()) {
                 plans.keep(key, known, HeapUser.allocatedByThread() - before, work.env());
             }
         }
@@ -518,8 +518,9 @@ public final class SqlEngine implements Engine {
         if (!locks.take(work.transaction(), true) || work.transaction().tables().renewView()) {
             throw new CatalogChangedException();
         }
-        return Executor.open(
-                Planner.plan(query, new SessionPlanContext(work.env(), tables)), execution);
+        var plan = Planner.plan(query, new SessionPlanContext(work.env(), tables));
+        CalledRoutines.check(CalledRoutines.of(plan), work.env());
+        return Executor.open(plan, execution);
     }
 
     /// Executes VACUUM or ANALYZE: see [AnalyzeTables#run].

@@ -5,6 +5,7 @@ import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -54,6 +55,19 @@ final class StatementPlanner {
             @Nullable VariableResolver variables,
             StatementContext work,
             PastTableLookup past) {
+        var dependencies = new PlanDependencies(work.env().catalog());
+        return dependencies
+                .reads()
+                .record(() -> analyzeAndPlan(source, types, variables, work, past, dependencies));
+    }
+
+    private PlannedStatement analyzeAndPlan(
+            StatementSource source,
+            List<Integer> types,
+            @Nullable VariableResolver variables,
+            StatementContext work,
+            PastTableLookup past,
+            PlanDependencies dependencies) {
         if (!(source.statement() instanceof PreparableStmt statement)) {
             throw new IllegalArgumentException("not to be planned");
         }
@@ -67,7 +81,10 @@ final class StatementPlanner {
         var analyzer =
                 new Analyzer(
                         context.withSchemas(schema -> {
-                            AccessControl.checkSchema(work.env(), catalog, schema);
+                            // Each run checks again, so the plan does not depend on roles and
+                            // grants.
+                            CatalogReads.unrecorded(
+                                    () -> AccessControl.checkSchema(work.env(), catalog, schema));
                             schemas.add(schema);
                         }));
         Query query;
@@ -87,7 +104,14 @@ final class StatementPlanner {
             query.fractionWanted = Double.parseDouble(work.env().setting("cursor_tuple_fraction"));
         }
         var again = new PlannedStatement.Analysis(source, variables);
-        return plan(again, query, analyzer.parameterTypes(), schemas, work.env(), past.isUsed());
+        return plan(
+                again,
+                query,
+                analyzer.parameterTypes(),
+                schemas,
+                work.env(),
+                past.isUsed(),
+                dependencies);
     }
 
     private PlannedStatement plan(
@@ -96,7 +120,8 @@ final class StatementPlanner {
             List<Integer> parameterTypes,
             Set<Integer> schemas,
             Env env,
-            boolean readsPast) {
+            boolean readsPast,
+            PlanDependencies dependencies) {
         var catalog = env.catalog();
         var columns = columns(query, catalog);
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));
@@ -130,6 +155,8 @@ final class StatementPlanner {
                     PartitionLocks.of(context.prunable, analysis),
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
+                    CalledRoutines.of(plan),
+                    dependencies,
                     proof,
                     SpeculativeStatements.includes(query, plan, proof),
                     policies.choices(),
@@ -137,10 +164,7 @@ final class StatementPlanner {
                     System.nanoTime() - start,
                     readsPast ? analysis : null);
         } catch (SqlException e) {
-            // An interrupt must not be cached as the statement's plan.
-            if (e.isInterrupt()) {
-                throw e;
-            }
+
             // An error such as 1/0, which PostgreSQL reports only at Bind.
             return PlannedStatement.failed(
                     query.command,
@@ -149,7 +173,7 @@ final class StatementPlanner {
                     columns,
                     StatementLocks.of(accesses, catalog),
                     policies.choices(),
-                    catalog.epoch());
+                    dependencies);
         }
     }
 
@@ -195,7 +219,7 @@ final class StatementPlanner {
             var memory = StatementMemory.of(String.valueOf(work.env().setting("work_mem")));
             try (var run =
                     new Execution(work.env(), work.transaction(), tables, arguments, memory)) {
-                if (locks.take(plan, run)) {
+                if (locks.take(plan, run) || planned.isValidIn(work.env().catalog())) {
                     return plan;
                 }
             }
@@ -240,9 +264,21 @@ final class StatementPlanner {
                             : generic.command().name());
         }
         var query = planned.query();
-        if (query == null || !planned.usesCustomPlans(work.settings())) {
-            return generic;
-        }
+        var custom =
+                query != null && planned.usesCustomPlans(work.settings())
+                        ? customPlan(query, arguments, env)
+                        : null;
+        CalledRoutines.check(
+                custom == null || planned.calls().isEmpty()
+                        ? planned.calls()
+                        : CalledRoutines.of(custom),
+                env);
+        return custom == null ? generic : custom;
+    }
+
+    /// Returns null if the generic plan must run.
+    private Plan.@Nullable Statement customPlan(
+            Query query, @Nullable Object[] arguments, Env env) {
         // With constants for arguments, further functions may be inlined.
         var inliner = new SqlFunctionInliner(env.catalog(), env.formats());
         Plan.Statement custom;
@@ -253,7 +289,7 @@ final class StatementPlanner {
                 throw e;
             }
             // An error such as 1/$1 may stand in a branch that the statement never reaches.
-            return generic;
+            return null;
         }
         check(inliner.schemas(), inliner.routines(), env);
         return custom;
@@ -283,16 +319,9 @@ final class StatementPlanner {
     }
 
     private static void check(Collection<Integer> schemas, Collection<Integer> routines, Env env) {
-        var catalog = env.catalog();
-        for (int oid : routines) {
-            var routine = catalog.routine(oid);
-            if (routine != null) {
-                AccessControl.checkExecute(
-                        catalog, env.session().identity().currentRole(), routine);
-            }
-        }
+        CalledRoutines.check(routines, env);
         for (int schema : schemas) {
-            AccessControl.checkSchema(env, catalog, schema);
+            AccessControl.checkSchema(env, env.catalog(), schema);
         }
     }
 }

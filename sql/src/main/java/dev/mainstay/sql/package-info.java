@@ -1,9 +1,9 @@
 /// Wires the stages of the SQL engine together for `sql.session`: parser, analyzer, planner,
 /// executor and DDL. Start at [SqlEngine].
 ///
-/// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [RoutinePlans],
-///   [SessionPlanContext], [CursorKeys], [PastTableLookup], [StrictReadExemptions],
-///   [SpeculativeStatements].
+/// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [PlanDependencies],
+///   [RoutinePlans], [CalledRoutines], [SessionPlanContext], [CursorKeys], [PastTableLookup],
+///   [StrictReadExemptions], [SpeculativeStatements].
 /// - One plan for statements that differ in constants: [StatementTemplate], [SharedPlan],
 ///   [SharedPlans].
 /// - The locks of a statement: [StatementLocks], [PartitionLocks].

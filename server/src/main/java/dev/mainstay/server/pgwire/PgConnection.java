@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaRule;
+import dev.mainstay.sql.access.RoleGraph;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
@@ -268,7 +269,10 @@ final class PgConnection implements Runnable {
     static boolean isMember(CatalogView catalog, String user, String of) {
         var role = catalog.role(user);
         var other = catalog.role(of);
-        return role != null && other != null && RoleMemberships.isMember(catalog, role, other);
+        // In pg_hba.conf a superuser counts only where it was granted the role.
+        return role != null
+                && other != null
+                && RoleGraph.of(catalog).isMember(role.oid(), other.oid());
     }
 
     /// Closes the connection if authentication takes too long.

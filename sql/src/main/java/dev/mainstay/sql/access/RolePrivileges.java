@@ -9,20 +9,13 @@ import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
-import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
@@ -35,13 +28,12 @@ public final class RolePrivileges {
     private final CatalogView catalog;
     private final Role role;
 
-    /// The role itself, then the roles whose privileges it inherits.
-    private final Set<Integer> roles = new LinkedHashSet<>();
+    /// The roles whose privileges it has; null until they are needed, as for a superuser.
+    private RoleGraph.@Nullable Groups inherited;
 
     public RolePrivileges(CatalogView catalog, Role role) {
         this.catalog = catalog;
         this.role = role;
-        addWithGroups(role.oid());
     }
 
     /// Returns a stand-in for an oid that no role has, with only PUBLIC's privileges.
@@ -49,85 +41,27 @@ public final class RolePrivileges {
         return new Role(oid, "", false, false, false, false, false, false, false, 0, null, null);
     }
 
-    private void addWithGroups(int member) {
-        if (!roles.add(member)) {
-            return;
+    private RoleGraph.Groups roles() {
+        if (inherited == null) {
+            inherited = RoleGraph.of(catalog).inherited(role.oid());
         }
-        var known = catalog.role(member);
-        if (known != null && !known.inherits()) {
-            return;
-        }
-        for (var m : membershipsOf(member)) {
-            addWithGroups(m.role());
-        }
-    }
-
-    /// Returns all memberships, cached for each catalog state because every statement checks
-    /// privileges.
-    private Memberships memberships() {
-        var kept = catalog.derived().computeIfAbsent("memberships", _ -> Memberships.in(catalog));
-        return (Memberships) kept;
-    }
-
-    private List<RoleMembership> membershipsOf(int member) {
-        return memberships().byMember.getOrDefault(member, List.of());
-    }
-
-    private record Memberships(
-            List<RoleMembership> all, Map<Integer, List<RoleMembership>> byMember) {
-
-        static Memberships in(CatalogView catalog) {
-            var all = new CheckedList<RoleMembership>();
-            for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
-                if (object instanceof RoleMembership m) {
-                    all.add(m);
-                }
-            }
-            var database = catalog.database(catalog.databaseOid());
-            if (database != null) {
-                int owner = database.owner();
-                all.add(new RoleMembership(BuiltInObjects.DATABASE_OWNER, owner, owner, false));
-            }
-            return new Memberships(
-                    List.copyOf(all),
-                    all.stream().collect(Collectors.groupingBy(RoleMembership::member)));
-        }
+        return inherited;
     }
 
     /// Returns whether the role has all privileges of the other role.
     public boolean hasPrivilegesOf(int other) {
-        return role.isSuperuser() || roles.contains(other);
+        return role.isSuperuser() || roles().contains(other);
     }
 
     /// Returns whether the role may SET ROLE to the other one, which needs membership but not
     /// INHERIT.
     public boolean canSetRole(int other) {
-        return role.isSuperuser() || leadsTo(role.oid(), other, new HashSet<>());
-    }
-
-    private boolean leadsTo(int member, int group, Set<Integer> seen) {
-        if (member == group) {
-            return true;
-        }
-        for (var m : membershipsOf(member)) {
-            if (seen.add(m.role()) && leadsTo(m.role(), group, seen)) {
-                return true;
-            }
-        }
-        return false;
+        return role.isSuperuser() || RoleGraph.of(catalog).isMember(role.oid(), other);
     }
 
     /// Returns whether the role may grant membership in the other role.
     public boolean isAdminOf(int other) {
-        if (role.isSuperuser()) {
-            return true;
-        }
-        for (var m : memberships().all) {
-            if (m.role() == other && m.isAdmin() && canSetRole(m.member())) {
-                return true;
-            }
-        }
-        return false;
+        return role.isSuperuser() || RoleGraph.of(catalog).isAdmin(role.oid(), other);
     }
 
     /// An object or column whose privileges are checked.
@@ -158,9 +92,9 @@ public final class RolePrivileges {
         if (!withOption && hasOnAll(target, privilege)) {
             return true;
         }
-        boolean isOwner = roles.contains(target.owner);
+        boolean isOwner = roles().contains(target.owner);
         for (var grant : grants(target)) {
-            boolean isMine = grant.grantee() == 0 || roles.contains(grant.grantee());
+            boolean isMine = grant.grantee() == 0 || roles().contains(grant.grantee());
             var letters = withOption ? grant.options() : grant.privileges();
             if (isMine && privilege.isIn(letters)) {
                 return true;
@@ -179,11 +113,11 @@ public final class RolePrivileges {
             case RELATION, COLUMN, SEQUENCE ->
                     target.object != BuiltInObjects.ETCD_KEYS
                             && (privilege == AclPrivilege.SELECT
-                                    ? roles.contains(READ_ALL)
-                                    : privilege.isIn("awd") && roles.contains(WRITE_ALL));
+                                    ? roles().contains(READ_ALL)
+                                    : privilege.isIn("awd") && roles().contains(WRITE_ALL));
             case SCHEMA ->
                     privilege == AclPrivilege.USAGE
-                            && (roles.contains(READ_ALL) || roles.contains(WRITE_ALL));
+                            && (roles().contains(READ_ALL) || roles().contains(WRITE_ALL));
             default -> false;
         };
     }
@@ -203,7 +137,7 @@ public final class RolePrivileges {
             grants.addAll(grants(target.whole()));
         }
         var best = new Grantor(role.oid(), "");
-        for (int own : roles) {
+        for (int own : roles().inOrder) {
             var options = new StringBuilder();
             grants.stream()
                     .filter(grant -> grant.grantee() == own)

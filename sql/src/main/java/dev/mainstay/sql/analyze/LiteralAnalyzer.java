@@ -22,7 +22,8 @@ final class LiteralAnalyzer {
                                 analysis.catalog,
                                 analysis.searchPath,
                                 session.names(),
-                                analysis.isStoredText()));
+                                analysis.isStoredText(),
+                                analysis.context.schemas()));
     }
 
     /// Returns the constant for a literal. A string still has the type `unknown`.

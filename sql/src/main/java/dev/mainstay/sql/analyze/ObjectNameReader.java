@@ -16,14 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 
 /// Parses the text of a reg* value, such as `'users'::regclass`, and looks up the object's oid.
 final class ObjectNameReader {
 
     private final CatalogView catalog;
     private final List<Integer> searchPath;
+    private final IntConsumer schemas;
 
-    ObjectNameReader(CatalogView catalog, List<Integer> searchPath) {
+    /// @param schemas receives each schema by which a name is qualified
+    ObjectNameReader(CatalogView catalog, List<Integer> searchPath, IntConsumer schemas) {
+        this.schemas = schemas;
         this.catalog = catalog;
         this.searchPath = searchPath;
     }
@@ -42,7 +46,7 @@ final class ObjectNameReader {
             default ->
                     TextSearchLookup.get(
                                     Objects.requireNonNull(TextSearchObject.Kind.ofType(type)),
-                                    parts(text),
+                                    reported(parts(text)),
                                     catalog,
                                     searchPath)
                             .oid();
@@ -52,8 +56,7 @@ final class ObjectNameReader {
     private int relation(List<String> names) {
         var qualified = QualifiedName.ofRelation(names, catalog);
         var schema = qualified.schema();
-        var path =
-                schema == null ? searchPath : List.of(QualifiedName.namespace(schema, catalog, 0));
+        var path = schema == null ? searchPath : List.of(namespace(schema));
         for (int namespace : path) {
             var relation = catalog.relation(namespace, qualified.name());
             if (relation != null) {
@@ -88,6 +91,7 @@ final class ObjectNameReader {
                         written.typmods(),
                         written.arrayBounds(),
                         -1);
+        reported(written.names());
         return TypeResolver.resolve(unplaced, catalog, searchPath).type();
     }
 
@@ -98,9 +102,24 @@ final class ObjectNameReader {
     private List<String> schemaChecked(List<String> names) {
         var schema = QualifiedName.of(names, catalog).schema();
         if (schema != null) {
-            QualifiedName.namespace(schema, catalog, 0);
+            namespace(schema);
         }
         return names;
+    }
+
+    /// Reports the schema of a name, and leaves the error for a missing one to the look-up.
+    private List<String> reported(List<String> names) {
+        var schema = names.size() < 2 ? null : catalog.namespace(names.get(names.size() - 2));
+        if (schema != null) {
+            schemas.accept(schema.oid());
+        }
+        return names;
+    }
+
+    private int namespace(String schema) {
+        int oid = QualifiedName.namespace(schema, catalog, 0);
+        schemas.accept(oid);
+        return oid;
     }
 
     private boolean isVisible(List<String> names, int namespace) {
@@ -143,11 +162,7 @@ final class ObjectNameReader {
     /// Returns the operators that a name, with or without a schema, may mean.
     private List<BuiltInOperators.Operator> operators(String text) {
         int dot = text.lastIndexOf('.');
-        var path =
-                dot < 0
-                        ? searchPath
-                        : List.of(
-                                QualifiedName.namespace(only(text.substring(0, dot)), catalog, 0));
+        var path = dot < 0 ? searchPath : List.of(namespace(only(text.substring(0, dot))));
         return OperatorCatalog.visible(catalog, text.substring(dot + 1).strip(), path);
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.RoleKeys;
@@ -17,6 +18,7 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between oids and names for the reg* types, in one view of the catalog. Unqualified
@@ -29,9 +31,15 @@ public final class RegTypeNames implements ObjectNames {
     private final List<Integer> searchPath;
     private final ObjectNames session;
     private final boolean isStoredSql;
+    private final IntConsumer schemas;
 
     public RegTypeNames(CatalogView catalog) {
-        this(catalog, catalog.searchPath(), ObjectNames.NONE, false);
+        this(catalog, _ -> {});
+    }
+
+    /// @param schemas receives each schema by which a name is qualified, to check USAGE
+    public RegTypeNames(CatalogView catalog, IntConsumer schemas) {
+        this(catalog, catalog.searchPath(), ObjectNames.NONE, false, schemas);
     }
 
     /// @param session the delegate for domain checks and notices
@@ -39,7 +47,9 @@ public final class RegTypeNames implements ObjectNames {
             CatalogView catalog,
             List<Integer> searchPath,
             ObjectNames session,
-            boolean isStoredSql) {
+            boolean isStoredSql,
+            IntConsumer schemas) {
+        this.schemas = schemas;
         this.catalog = catalog;
         this.searchPath = searchPath;
         this.session = session;
@@ -48,6 +58,9 @@ public final class RegTypeNames implements ObjectNames {
 
     @Override
     public void checkDomain(int domain, @Nullable Object value) {
+        if (!isStoredSql) {
+            CatalogReads.noteUnrepeatable();
+        }
         session.checkDomain(domain, value);
     }
 
@@ -63,7 +76,8 @@ public final class RegTypeNames implements ObjectNames {
 
     @Override
     public long oid(int type, String name) {
-        return Integer.toUnsignedLong(new ObjectNameReader(catalog, searchPath).read(type, name));
+        return Integer.toUnsignedLong(
+                new ObjectNameReader(catalog, searchPath, schemas).read(type, name));
     }
 
     @Override

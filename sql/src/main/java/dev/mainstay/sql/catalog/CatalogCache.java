@@ -91,7 +91,11 @@ final class CatalogCache {
         }
         long number = epoch == null ? 0 : epoch.revision();
         return new Loaded(
-                number, stored, base.snapshot.with(objects.keySet(), objects::get, number));
+                number,
+                stored,
+                objects.isEmpty()
+                        ? base.snapshot.at(number)
+                        : base.snapshot.with(objects.keySet(), objects::get, number));
     }
 
     /// Returns the stored keys that were written after the epoch `since`, as the versions of the

@@ -2,11 +2,11 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,10 @@ final class CatalogContents {
         }
     }
 
+    static final int KINDS = CatalogPrefix.LAST_OBJECT - CatalogPrefix.FIRST_OBJECT + 1;
+
+    private static final AtomicLong STATES = new AtomicLong();
+
     /// The catalog of a new database.
     static final CatalogContents INITIAL = initial();
 
@@ -53,10 +57,18 @@ final class CatalogContents {
     PersistentMap<Integer, Routine> routines = new PersistentMap<>();
     PersistentMap<Listed, Routine> routineNames = new PersistentMap<>();
     final UserTypes types;
-    final Map<String, Object> derived = new ConcurrentHashMap<>();
+    final DerivedValues derived;
+
+    /// Unique among the states of this node.
+    final long number = STATES.incrementAndGet();
+
+    /// For each kind of object, the number of the state that has last changed one.
+    final long[] versions;
 
     private CatalogContents() {
         types = new UserTypes();
+        derived = new DerivedValues(null);
+        versions = new long[KINDS];
     }
 
     private CatalogContents(CatalogContents base) {
@@ -76,6 +88,12 @@ final class CatalogContents {
         routines = base.routines;
         routineNames = base.routineNames;
         types = new UserTypes(base.types);
+        // All databases begin with the same initial state.
+        derived = new DerivedValues(base.isInitial() ? null : base.derived);
+        versions = base.versions.clone();
+        if (base.isInitial()) {
+            versions[CatalogPrefix.CTYPE_MARK - CatalogPrefix.FIRST_OBJECT] = number;
+        }
     }
 
     private static CatalogContents initial() {
@@ -99,11 +117,29 @@ final class CatalogContents {
         for (var key : keys) {
             var object = now.apply(key);
             next.objects = next.objects.with(key, object);
+            next.versions[key.bytes()[1] - CatalogPrefix.FIRST_OBJECT] = next.number;
             if (object != null) {
                 next.index(object, true);
             }
         }
         return next;
+    }
+
+    /// Returns whether no build has ever changed the cluster's catalog.
+    boolean isInitial() {
+        return equals(INITIAL);
+    }
+
+    /// See [CatalogView#relationGroup].
+    List<Relation> relationGroup(int group) {
+        int first = group * CatalogView.GROUP_OIDS;
+        int last = first + CatalogView.GROUP_OIDS - 1;
+        var found = relations.between(first, last);
+        var rest = relations.get(last);
+        if (rest != null) {
+            found.add(rest);
+        }
+        return found;
     }
 
     static <V> List<V> listed(PersistentMap<Listed, V> index, int number, String name) {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.catalog.CatalogContents.Name;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
@@ -10,10 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable catalog state in memory, in the role of PostgreSQL's relcache and syscache. All
 /// sessions share the contents; each session's instance adds its search path.
+///
+/// **Every method that reads the contents must report to [CatalogReads].**
 public final class CatalogSnapshot implements CatalogView {
 
     /// The alias of a session's own temporary schema.
@@ -24,8 +29,8 @@ public final class CatalogSnapshot implements CatalogView {
             List.of(BuiltInObjects.PG_CATALOG, BuiltInObjects.PUBLIC);
 
     private final int database;
-    private final CatalogContents contents;
-    private final long epoch;
+    final CatalogContents contents;
+    final long epoch;
     private final List<Integer> searchPath;
     private final int creationNamespace;
 
@@ -84,12 +89,46 @@ public final class CatalogSnapshot implements CatalogView {
             Collection<Key> keys, Function<Key, @Nullable CatalogObject> now, long nextEpoch) {
         return new CatalogSnapshot(
                 database,
-                contents.with(keys, now),
+                read(CatalogLookup.ALL_KINDS).with(keys, now),
                 nextEpoch,
                 DEFAULT_SEARCH_PATH,
                 BuiltInObjects.PUBLIC,
                 null,
                 null);
+    }
+
+    /// Returns this catalog after a change that concerns only other databases.
+    CatalogSnapshot at(long nextEpoch) {
+        return contents.isInitial()
+                ? with(List.of(), _ -> null, nextEpoch)
+                : new CatalogSnapshot(
+                        database,
+                        contents,
+                        nextEpoch,
+                        searchPath,
+                        creationNamespace,
+                        sources,
+                        past);
+    }
+
+    /// Returns whether a test holds for this state, and for [#ofSnapshot] and [#ofWriters].
+    boolean allStates(Predicate<CatalogContents> test) {
+        return test.test(contents)
+                && (sources == null
+                        || (test.test(sources.seen.contents)
+                                && test.test(sources.newest.contents)));
+    }
+
+    /// Returns the contents for a look-up by key.
+    private CatalogContents read(CatalogLookup way, Object key) {
+        CatalogReads.note(contents, way, key);
+        return contents;
+    }
+
+    /// Returns the contents for a read of any objects of these kinds.
+    private CatalogContents read(int kinds) {
+        CatalogReads.noteKinds(contents, kinds);
+        return contents;
     }
 
     /// Returns this catalog for a transaction whose snapshot has the older catalog `seen`.
@@ -131,7 +170,9 @@ public final class CatalogSnapshot implements CatalogView {
     /// Returns the keys under which the catalogs have different objects. That is quick for two
     /// states of one node's catalog.
     List<Key> differences(CatalogSnapshot other) {
-        return contents.objects.differences(other.contents.objects);
+        return read(CatalogLookup.ALL_KINDS)
+                .objects
+                .differences(other.read(CatalogLookup.ALL_KINDS).objects);
     }
 
     @Override
@@ -161,7 +202,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public @Nullable CatalogObject object(Key key) {
-        return contents.objects.get(key);
+        return read(CatalogLookup.OBJECT, key).objects.get(key);
     }
 
     @Override
@@ -181,7 +222,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     /// Returns whether no build has ever changed the cluster's catalog.
     boolean isInitial() {
-        return contents.equals(CatalogContents.INITIAL);
+        return read(CatalogLookup.IS_INITIAL, 0).isInitial();
     }
 
     /// Returns whether the database has only the objects of `template0`.
@@ -197,68 +238,87 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public List<CatalogObject> mentioning(int oid) {
-        return CatalogContents.listed(contents.mentioning, oid, "");
+        return CatalogContents.listed(read(CatalogLookup.MENTIONING, oid).mentioning, oid, "");
     }
 
     @Override
     public List<CatalogObject> objects(byte kind) {
-        return contents.objects.between(
-                CatalogKeys.object(kind), CatalogKeys.object((byte) (kind + 1)));
+        return read(CatalogLookup.kind(kind))
+                .objects
+                .between(CatalogKeys.object(kind), CatalogKeys.object((byte) (kind + 1)));
     }
 
     /// Returns whether a table or domain of the schema has a constraint of this name.
     public boolean hasConstraint(int namespace, String name) {
-        return !CatalogContents.listed(contents.constraintNames, namespace, name).isEmpty();
+        return !CatalogContents.listed(
+                        read(CatalogLookup.TYPE_KINDS).constraintNames, namespace, name)
+                .isEmpty();
     }
 
     @Override
     public @Nullable Relation relation(int oid) {
-        return contents.relations.get(oid);
+        return read(CatalogLookup.RELATION, oid).relations.get(oid);
     }
 
     @Override
     public @Nullable Relation relation(int namespace, String name) {
-        return contents.relationNames.get(new Name(namespace, name));
+        var key = new Name(namespace, name);
+        return read(CatalogLookup.RELATION_BY_NAME, key).relationNames.get(key);
     }
 
     @Override
     public Collection<Relation> relations() {
-        return contents.relations.values();
+        return read(CatalogLookup.kind(CatalogPrefix.RELATION)).relations.values();
+    }
+
+    @Override
+    public List<Relation> relationGroup(int group) {
+        return read(CatalogLookup.RELATION_GROUP, group).relationGroup(group);
+    }
+
+    @Override
+    public int relationCount() {
+        return read(CatalogLookup.RELATION_MAGNITUDE, 0).relations.values().size();
     }
 
     @Override
     public @Nullable Relation tableOfIndex(int index) {
-        return contents.indexes.get(index);
+        return read(CatalogLookup.INDEX, index).indexes.get(index);
     }
 
     @Override
     public @Nullable Relation tableOfIndex(int namespace, String index) {
-        return contents.indexNames.get(new Name(namespace, index));
+        var key = new Name(namespace, index);
+        return read(CatalogLookup.INDEX_BY_NAME, key).indexNames.get(key);
     }
 
     @Override
     public List<Relation> referencing(int table) {
-        return CatalogContents.listed(contents.referencing, table, "");
+        return CatalogContents.listed(
+                read(CatalogLookup.REFERENCING, table).referencing, table, "");
     }
 
     @Override
     public List<Relation> children(int table) {
-        return CatalogContents.listed(contents.children, table, "");
+        return CatalogContents.listed(read(CatalogLookup.CHILDREN, table).children, table, "");
     }
 
     @Override
     public @Nullable PgType type(int oid) {
-        return contents.types.of(oid);
+        var builtIn = CatalogKeys.isBuiltIn(oid) ? Types.of(oid) : null;
+        return builtIn != null ? builtIn : read(CatalogLookup.TYPE, oid).types.of(oid);
     }
 
     @Override
     public @Nullable PgType type(int namespace, String name) {
-        return contents.types.of(namespace, name);
+        return read(CatalogLookup.TYPE_BY_NAME, new Name(namespace, name))
+                .types
+                .of(namespace, name);
     }
 
     @Override
     public Collection<PgType> types() {
-        return contents.types.all();
+        return read(CatalogLookup.TYPE_KINDS).types.all();
     }
 
     @Override
@@ -268,17 +328,18 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public @Nullable Routine routine(int oid) {
-        return contents.routines.get(oid);
+        return read(CatalogLookup.ROUTINE, oid).routines.get(oid);
     }
 
     @Override
     public List<Routine> routines(String name) {
-        return CatalogContents.listed(contents.routineNames, 0, name);
+        return CatalogContents.listed(
+                read(CatalogLookup.ROUTINES_BY_NAME, name).routineNames, 0, name);
     }
 
     @Override
     public Collection<Routine> routines() {
-        return contents.routines.values();
+        return read(CatalogLookup.kind(CatalogPrefix.ROUTINE)).routines.values();
     }
 
     @Override
@@ -289,13 +350,15 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public @Nullable Namespace namespace(String name) {
-        return name.equals(OWN_TEMPORARY) ? temporary() : contents.namespaceNames.get(name);
+        return name.equals(OWN_TEMPORARY)
+                ? temporary()
+                : read(CatalogLookup.SCHEMA_BY_NAME, name).namespaceNames.get(name);
     }
 
     /// Returns the session's temporary schema, which is always in its search path, or null.
     private @Nullable Namespace temporary() {
         for (int oid : searchPath) {
-            var namespace = contents.namespaces.get(oid);
+            var namespace = namespace(oid);
             if (namespace != null && namespace.name().startsWith(OWN_TEMPORARY)) {
                 return namespace;
             }
@@ -305,60 +368,72 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public @Nullable Namespace namespace(int oid) {
-        return contents.namespaces.get(oid);
+        return read(CatalogLookup.SCHEMA, oid).namespaces.get(oid);
     }
 
     @Override
     public Collection<Namespace> namespaces() {
-        return contents.namespaces.values();
+        return read(CatalogLookup.kind(CatalogPrefix.SCHEMA)).namespaces.values();
     }
 
     @Override
     public @Nullable Role role(String name) {
-        return contents.roleNames.get(name);
+        return read(CatalogLookup.ROLE_BY_NAME, name).roleNames.get(name);
     }
 
     @Override
     public @Nullable Role role(int oid) {
-        return contents.roles.get(oid);
+        return read(CatalogLookup.ROLE, oid).roles.get(oid);
     }
 
     @Override
     public Collection<Role> roles() {
-        return contents.roles.values();
+        return read(CatalogLookup.kind(CatalogPrefix.ROLE)).roles.values();
     }
 
     @Override
     public @Nullable String comment(int catalog, int object, int column) {
         var key = Comment.key(catalog, object, column);
-        return contents.objects.get(key) instanceof Comment comment ? comment.text() : null;
+        return object(key) instanceof Comment comment ? comment.text() : null;
     }
 
     @Override
     public @Nullable Grants grants(int catalog, int object, int column) {
         var key = CatalogKeys.object(CatalogPrefix.GRANTS, catalog, object, column);
-        return contents.objects.get(key) instanceof Grants grants ? grants : null;
+        return object(key) instanceof Grants grants ? grants : null;
     }
 
     @Override
     public @Nullable TableStatistics statistics(int relation) {
         var key = CatalogKeys.object(CatalogPrefix.STATISTICS, relation);
-        return contents.objects.get(key) instanceof TableStatistics known ? known : null;
+        return object(key) instanceof TableStatistics known ? known : null;
     }
 
     @Override
     public Map<String, Object> derived() {
-        return contents.derived;
+        return read(CatalogLookup.ALL_KINDS).derived.unrecorded;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the key stands for the computation
+    public <T> T derived(Object key, Supplier<T> computation) {
+        return (T) contents.derived.get(this, key, false, computation);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the key stands for the computation
+    public <T> T retained(Object key, Supplier<T> computation) {
+        return (T) contents.derived.get(this, key, true, computation);
     }
 
     @Override
     public @Nullable Extension extension(int oid) {
-        return (Extension) contents.objects.get(Extension.key(oid));
+        return (Extension) object(Extension.key(oid));
     }
 
     @Override
     public Collection<CatalogObject> objects() {
-        return contents.objects.values();
+        return read(CatalogLookup.ALL_KINDS).objects.values();
     }
 
     @Override
@@ -373,6 +448,7 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public long epoch() {
+        CatalogReads.noteKinds(contents, CatalogLookup.ALL_KINDS);
         return epoch;
     }
 }

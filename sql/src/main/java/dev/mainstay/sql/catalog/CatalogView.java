@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog as one statement sees it: what was committed before its snapshot, plus its own
@@ -81,6 +82,16 @@ public interface CatalogView {
 
     /// Returns all relations, system ones included.
     Collection<Relation> relations();
+
+    /// The number of consecutive oids in a [#relationGroup].
+    int GROUP_OIDS = 64;
+
+    /// Returns the relations whose oid, divided by [#GROUP_OIDS] and rounded down, is `group`.
+    List<Relation> relationGroup(int group);
+
+    /// Returns the number of relations, for an estimate. A plan that has asked stays valid until
+    /// the number passes a power of two.
+    int relationCount();
 
     /// Returns the table of an index, or null.
     @Nullable Relation tableOfIndex(int index);
@@ -209,12 +220,21 @@ public interface CatalogView {
     /// Returns the schema in which unqualified names are created, or 0 if there is none.
     int creationNamespace();
 
-    /// Returns a thread-safe cache for values that callers derive from this catalog state, under
-    /// names of their choice.
+    /// Returns a value that is computed once for this state of the catalog. The computation must
+    /// not depend on the search path, and the value must not read the catalog later.
+    ///
+    /// @param key a name or a record of the caller's choice
+    <T> T derived(Object key, Supplier<T> computation);
+
+    /// Like [#derived(Object, Supplier)], but later states keep the value while its [CatalogReads]
+    /// hold. The last value of a key is never freed, so there must be few keys.
+    <T> T retained(Object key, Supplier<T> computation);
+
+    /// Returns a thread-safe cache for values that go on reading this state of the catalog. A plan
+    /// whose planning uses this cache is discarded by any DDL in its database.
     Map<String, Object> derived();
 
-    /// Returns a number that changes with every change of the catalog. A plan from another epoch
-    /// must be validated again.
+    /// Returns a number that changes with every change of the catalog, in any database.
     long epoch();
 
     record Namespace(int oid, String name, int owner) implements CatalogObject {

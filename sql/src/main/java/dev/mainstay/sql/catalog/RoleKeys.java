@@ -66,7 +66,7 @@ public final class RoleKeys implements AclItem.Roles {
         if (role != null && stored(role.oid()) == null) {
             return role.oid();
         }
-        var former = (FormerNames) catalog.derived().computeIfAbsent("role keys", _ -> former());
+        var former = catalog.retained("role keys", this::former);
         var oid = former.roles.get(key);
         boolean isOid = oid == null && key.length() <= 10 && Ascii.isNumber(key);
         return isOid ? Integer.valueOf((int) Long.parseLong(key)) : oid;

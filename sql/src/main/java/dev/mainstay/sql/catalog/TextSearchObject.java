@@ -136,21 +136,16 @@ public record TextSearchObject(
     }
 
     /// Returns the built-in and the stored objects of a kind.
-    @SuppressWarnings("unchecked")
     public static List<TextSearchObject> all(CatalogView catalog, Kind kind) {
-        return (List<TextSearchObject>)
-                catalog.derived()
-                        .computeIfAbsent(
-                                kind.name() + " of text search",
-                                _ ->
-                                        Stream.concat(
-                                                        BuiltInTextSearch.all(catalog),
-                                                        catalog
-                                                                .objects(CatalogPrefix.TEXT_SEARCH)
-                                                                .stream()
-                                                                .map(TextSearchObject.class::cast))
-                                                .filter(object -> object.kind == kind)
-                                                .toList());
+        return catalog.retained(
+                kind.name() + " of text search",
+                () ->
+                        Stream.concat(
+                                        BuiltInTextSearch.all(catalog),
+                                        catalog.objects(CatalogPrefix.TEXT_SEARCH).stream()
+                                                .map(TextSearchObject.class::cast))
+                                .filter(object -> object.kind == kind)
+                                .toList());
     }
 
     /// Returns the name, with its schema unless a search path finds this object by its name alone.

@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -187,6 +189,30 @@ final class UserTypes {
                         && !arrayNames().names.containsKey(element.array)
                 ? of(element.array)
                 : BUILT_IN.get(key);
+    }
+
+    /// Returns the oids, names and objects from which a type and the types within it are built.
+    /// Returns null for null.
+    @Nullable List<Object> definitions(@Nullable PgType type) {
+        if (type == null) {
+            return null;
+        }
+        var found = new ArrayList<Object>(3);
+        addDefinitions(type.oid(), found, new HashSet<>());
+        return found;
+    }
+
+    private void addDefinitions(int oid, List<Object> found, Set<Integer> seen) {
+        var named = byOid.get(oid);
+        if (named == null || !seen.add(oid)) {
+            return;
+        }
+        found.addAll(List.of(oid, source(oid, named).name, named.object));
+        if (named.object instanceof UserType type) {
+            addDefinitions(type.base(), found, seen);
+        } else if (named.object instanceof Relation relation) {
+            relation.columns().forEach(column -> addDefinitions(column.type(), found, seen));
+        }
     }
 
     Collection<PgType> all() {

@@ -8,7 +8,7 @@
 /// - Descriptors: [CatalogObject], [Relation], [Column], [Index], [Constraint], [Trigger],
 ///   [TableFlags], [StoredSql], [Routine], [UserType], [Extension], [ExtensionMembers],
 ///   [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase], [Comment], [TableStatistics],
-///   [ObjectAddress], [DerivedOids].
+///   [StoredStatistics], [ObjectAddress], [DerivedOids].
 /// - Text search: [TextSearchObject], [BuiltInTextSearch].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
@@ -17,6 +17,7 @@
 /// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],
 ///   [CatalogContents], [UserTypes], [RangeTypes], [NewestCatalog], [CatalogHistory],
 ///   [CatalogChangedException], [CatalogChange], [PersistentMap], [MentionedOids].
+/// - What outlives DDL: [CatalogReads], [CatalogLookup], [DerivedValues].
 /// - The past: [PastCatalog], [PastTable].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
 ///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].

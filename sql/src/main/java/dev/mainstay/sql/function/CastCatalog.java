@@ -24,10 +24,7 @@ public final class CastCatalog {
         var builtIn = BuiltInCasts.of(source, target);
         // Overload resolution asks for many casts that do not exist.
         if (builtIn != null
-                || !(boolean)
-                        catalog.derived()
-                                .computeIfAbsent(
-                                        "has casts", _ -> !UserCast.all(catalog).isEmpty())) {
+                || catalog.derived("has no casts", () -> UserCast.all(catalog).isEmpty())) {
             return builtIn;
         }
         var own = UserCast.find(catalog, source, target);

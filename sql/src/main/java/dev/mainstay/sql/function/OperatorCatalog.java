@@ -7,28 +7,15 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.BuiltInOperators.Operator;
 import dev.mainstay.sql.kind.OperatorKind;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up the operators that exist in a database, with their schemas.
 public final class OperatorCatalog {
 
-    /// The operators of one catalog state.
-    ///
-    /// @param operators the user-defined ones
-    /// @param all the results of [#named] so far, unless they were empty
-    private record ByName(Map<String, List<Operator>> operators, Map<String, List<Operator>> all) {
-        static ByName of(CatalogView catalog) {
-            return new ByName(
-                    UserOperator.all(catalog).stream()
-                            .map(OperatorCatalog::opaque)
-                            .collect(Collectors.groupingBy(Operator::name)),
-                    new ConcurrentHashMap<>());
-        }
-    }
+    /// The key under which the catalog keeps all operators that have a built-in operator's name.
+    private record Named(String name) {}
 
     private OperatorCatalog() {}
 
@@ -71,23 +58,33 @@ public final class OperatorCatalog {
 
     /// Returns the operators of this name in all schemas.
     public static List<Operator> named(CatalogView catalog, String name) {
-        var own = (ByName) catalog.derived().computeIfAbsent("operators", _ -> ByName.of(catalog));
-        var known = own.all.get(name);
-        if (known != null) {
-            return known;
+        var builtIns = BuiltInOperators.named(name);
+        if (builtIns.isEmpty()) {
+            return userDefined(catalog, name);
         }
-        var found = new CheckedList<Operator>();
-        for (var builtIn : BuiltInOperators.named(name)) {
-            var placed = placed(catalog, builtIn);
-            if (placed != null) {
-                found.add(placed);
-            }
-        }
-        found.addAll(own.operators.getOrDefault(name, List.of()));
-        if (!found.isEmpty()) {
-            own.all.put(name, List.copyOf(found));
-        }
-        return found;
+        return catalog.derived(
+                new Named(name),
+                () -> {
+                    var found = new CheckedList<Operator>();
+                    for (var builtIn : builtIns) {
+                        var placed = placed(catalog, builtIn);
+                        if (placed != null) {
+                            found.add(placed);
+                        }
+                    }
+                    found.addAll(userDefined(catalog, name));
+                    return List.copyOf(found);
+                });
+    }
+
+    private static List<Operator> userDefined(CatalogView catalog, String name) {
+        return catalog.retained(
+                        "operators",
+                        () ->
+                                UserOperator.all(catalog).stream()
+                                        .map(OperatorCatalog::opaque)
+                                        .collect(Collectors.groupingBy(Operator::name)))
+                .getOrDefault(name, List.of());
     }
 
     /// Returns the operators of this name in the schemas of `path`. Of those with the same argument

@@ -8,22 +8,16 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up functions, both built-in and user-defined.
 public final class ProcedureCatalog {
 
-    /// The key under which [CatalogView#derived] caches the user-defined functions.
-    private static final String DERIVED = "routines";
+    /// The key under which the catalog keeps a user-defined function.
+    private record Derived(int routine) {}
 
     private ProcedureCatalog() {}
-
-    private static final class Cache {
-        final Map<Integer, Procedure> procedures = new ConcurrentHashMap<>();
-    }
 
     public static @Nullable Procedure of(CatalogView catalog, int oid) {
         var builtIn = BuiltInProcedures.of(oid);
@@ -59,9 +53,8 @@ public final class ProcedureCatalog {
     }
 
     public static Procedure procedure(CatalogView catalog, Routine routine) {
-        var cache = (Cache) catalog.derived().computeIfAbsent(DERIVED, _ -> new Cache());
-        return cache.procedures.computeIfAbsent(
-                routine.oid(), _ -> procedure(routine, element(catalog, routine)));
+        return catalog.derived(
+                new Derived(routine.oid()), () -> procedure(routine, element(catalog, routine)));
     }
 
     /// Returns the element type of the VARIADIC parameter, or 0.

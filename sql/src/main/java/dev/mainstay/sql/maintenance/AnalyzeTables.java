@@ -295,8 +295,7 @@ public final class AnalyzeTables {
                         0,
                         List.of(),
                         true,
-                        List.of(table.oid()),
-                        0);
+                        List.of(table.oid()));
         try (var rows = runner.apply(statement)) {
             for (var row = rows.next(); row != null; row = rows.next()) {
                 sample.add(row);

@@ -68,15 +68,11 @@ public final class PartitionMap {
 
     /// Returns the map of the partitions that statements see. It is kept with the catalog state.
     public static PartitionMap of(Relation table, CatalogView catalog) {
-        var name = "partitions of " + table.oid();
-        var known = (PartitionMap) catalog.derived().get(name);
-        if (known == null) {
-            known =
-                    new PartitionMap(
-                            table, InheritanceTree.visibleChildren(catalog, table), catalog);
-            catalog.derived().put(name, known);
-        }
-        return known;
+        return catalog.derived(
+                "partitions of " + table.oid(),
+                () ->
+                        new PartitionMap(
+                                table, InheritanceTree.visibleChildren(catalog, table), catalog));
     }
 
     private Entry entry(Relation partition) {

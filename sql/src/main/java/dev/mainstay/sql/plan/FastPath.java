@@ -149,8 +149,7 @@ final class FastPath {
                 0,
                 Planner.columns(query),
                 query.command == Query.Command.SELECT,
-                List.of(table.oid()),
-                context.catalog().epoch());
+                List.of(table.oid()));
     }
 
     /// Records the value if the condition equates a key column with it by the index's own equality.

@@ -25,8 +25,7 @@ public final class Planner {
                 planning.parameters(),
                 columns(query),
                 isReadOnly(query, planning),
-                planning.relations,
-                context.catalog().epoch());
+                planning.relations);
     }
 
     static PlanDraft plan(QueryLevel level) {

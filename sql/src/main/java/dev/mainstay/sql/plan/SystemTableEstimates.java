@@ -69,7 +69,7 @@ final class SystemTableEstimates {
     }
 
     static double rows(PlanContext context, Relation relation) {
-        int relations = Math.max(0, context.catalog().relations().size() - BUILT_IN_RELATIONS);
+        int relations = Math.max(0, context.catalog().relationCount() - BUILT_IN_RELATIONS);
         return ROWS.getOrDefault(relation.name(), 50)
                 + (double) relations * ROWS_PER_RELATION.getOrDefault(relation.name(), 0);
     }

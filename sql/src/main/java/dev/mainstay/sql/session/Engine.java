@@ -227,9 +227,11 @@ public interface Engine {
         /// `Predecessors`.
         boolean isSpeculative();
 
-        /// Returns the catalog epoch of the plan. In any other epoch the statement is planned
-        /// again.
+        /// Returns the epoch of the catalog in which the statement was planned.
         long catalogEpoch();
+
+        /// Whether the plan is right in this catalog, with its search path.
+        boolean isValidIn(CatalogView catalog);
 
         /// Whether the plan has the row level security policies that apply to the current role.
         default boolean suitsRole(Env env) {

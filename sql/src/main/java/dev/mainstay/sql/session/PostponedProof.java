@@ -167,13 +167,14 @@ public final class PostponedProof {
         if (!isPending || context.isInside() || prepared == null) {
             return compiled;
         }
+        long epoch = context.view().epoch();
         context.transaction()
                 .prefetch
                 .prove(isSnapshotNew, arguments == null ? null : () -> runDry(compiled, arguments));
         isPending = false;
         context.noteProvenSnapshot();
         context.cancellation.check();
-        if (prepared.catalogEpoch() == context.view().epoch()) {
+        if (epoch == context.view().epoch() && prepared.isValidIn(context.view())) {
             return compiled;
         }
         return isNew

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.error.Notice;
@@ -38,7 +39,9 @@ final class SessionNames implements ObjectNames {
 
     @Override
     public long oid(int type, String name) {
-        return new RegTypeNames(env.catalog()).oid(type, name);
+        var catalog = env.catalog();
+        return new RegTypeNames(catalog, schema -> AccessControl.checkSchema(env, catalog, schema))
+                .oid(type, name);
     }
 
     @Override

@@ -165,7 +165,7 @@ public final class StatementCompiler {
         }
         if (prepared == null || (!isPostponed && prepared.proof().compareTo(guess) > 0)) {
             context.beginStatement(true);
-            if (prepared == null || prepared.catalogEpoch() != context.view().epoch()) {
+            if (prepared == null || !prepared.isValidIn(context.view())) {
                 prepared = context.engine().prepare(inner, types, variables, context.work());
             }
         }
@@ -233,7 +233,7 @@ public final class StatementCompiler {
             context.beginStatement(known.proof());
         }
         boolean isCurrent =
-                prepared.catalogEpoch() == context.view().epoch()
+                prepared.isValidIn(context.view())
                         && !prepared.isOutdated(context.engineServices.activity())
                         && known.path().equals(context.view().searchPath())
                         && prepared.suitsRole(context.env);
@@ -264,7 +264,7 @@ public final class StatementCompiler {
         if (attempt != null) {
             context.transaction().locks().expectCommitUnder(attempt.id());
         }
-        return !context.renewView() || prepared.catalogEpoch() == context.view().epoch();
+        return !context.renewView() || prepared.isValidIn(context.view());
     }
 
     /// As in PostgreSQL, a fixed snapshot is older than the locks of its first statement. But if

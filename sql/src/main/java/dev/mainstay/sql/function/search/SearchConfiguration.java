@@ -57,25 +57,18 @@ final class SearchConfiguration {
     static SearchConfiguration of(Env env, @Nullable Object regconfig) {
         var catalog = env.catalog();
         int oid = (int) int8(regconfig);
-        return (SearchConfiguration)
-                catalog.derived()
-                        .computeIfAbsent(
-                                "text search " + oid,
-                                _ ->
-                                        new SearchConfiguration(
-                                                catalog, get(catalog, Kind.CONFIGURATION, oid)));
+        return catalog.derived(
+                "text search " + oid,
+                () -> new SearchConfiguration(catalog, get(catalog, Kind.CONFIGURATION, oid)));
     }
 
     static SearchDictionary dictionary(Env env, int oid) {
         var catalog = env.catalog();
-        return (SearchDictionary)
-                catalog.derived()
-                        .computeIfAbsent(
-                                "dictionary " + oid,
-                                _ ->
-                                        SearchDictionary.of(
-                                                get(catalog, Kind.DICTIONARY, oid),
-                                                catalog.hasAsciiCtype()));
+        return catalog.derived(
+                "dictionary " + oid,
+                () ->
+                        SearchDictionary.of(
+                                get(catalog, Kind.DICTIONARY, oid), catalog.hasAsciiCtype()));
     }
 
     /// Returns the regconfig of `default_text_search_config`.

@@ -473,8 +473,7 @@ public sealed interface Plan {
             int parameters,
             List<OutputColumn> columns,
             boolean isReadOnly,
-            List<Integer> relations,
-            long catalogEpoch) {}
+            List<Integer> relations) {}
 
     /// @param table,attribute the origin of a plain column, or 0
     record OutputColumn(String name, int type, int typmod, int table, int attribute) {}
