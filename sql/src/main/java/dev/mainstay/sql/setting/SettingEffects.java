@@ -47,6 +47,7 @@ final class SettingEffects {
                     "log_min_duration_statement",
                     "logical_decoding_work_mem",
                     "maintenance_work_mem",
+                    "max_parallel_maintenance_workers",
                     "max_parallel_workers",
                     "max_parallel_workers_per_gather",
                     "min_parallel_index_scan_size",

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A temporary file that grows at its end. The file is created by the first write and unlinked once
@@ -41,8 +42,13 @@ public final class TempFile implements AutoCloseable {
     /// Returns a file in the directory of this thread's session, which counts against the session's
     /// `temp_file_limit`.
     public static TempFile ofSession() {
+        return ofSessionLater().get();
+    }
+
+    /// Returns a source of [#ofSession] files, which the session's workers may use too.
+    static Supplier<TempFile> ofSessionLater() {
         var quota = TempFileQuota.current();
-        return new TempFile(quota == null ? TempDirectory.SYSTEM : quota.directory, quota);
+        return () -> new TempFile(quota == null ? TempDirectory.SYSTEM : quota.directory, quota);
     }
 
     public synchronized long size() {

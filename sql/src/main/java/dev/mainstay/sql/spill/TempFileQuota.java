@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces `temp_file_limit` on the open temporary files of one session. The session's thread
-/// charges bytes, and any thread may refund them.
+/// Enforces `temp_file_limit` on the open temporary files of one session and its workers.
+/// Thread-safe.
 public final class TempFileQuota {
 
     private static final ThreadLocal<@Nullable TempFileQuota> CURRENT = new ThreadLocal<>();
@@ -65,7 +65,7 @@ public final class TempFileQuota {
         open.remove(file);
     }
 
-    void charge(long bytes) {
+    synchronized void charge(long bytes) {
         long limit = limitKilobytes.getAsLong();
         if (limit >= 0 && used.get() + bytes > limit << 10) {
             throw new SqlException(
@@ -90,7 +90,7 @@ public final class TempFileQuota {
         return bytesRead.sum();
     }
 
-    public long bytesWritten() {
+    public synchronized long bytesWritten() {
         return bytesWritten;
     }
 }

@@ -2,7 +2,8 @@
 /// [SpillMap].
 ///
 /// - Files: [TempDirectory], [TempFile], [TempFileQuota].
-/// - Sorting: [KeySorter], and [RunMerge] for all that merge sorted runs.
+/// - Sorting: [KeySorter] with [SortBuffer] and [KeyRun]; [RunMerge] for all that merge sorted
+///   runs.
 /// - The map: [SpillMap], [SpillCursor], [Version].
 /// - The map's files: [SortedRun], [RunWriter], [RunPosition], [RunBlock], [RunCompaction],
 ///   [KeyFilter].

@@ -3,9 +3,15 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.spill.KeySorter;
+import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.tuning.Thresholds;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Sorts the entries of one new index, or the rows of a table by its new primary key, and then
@@ -13,11 +19,19 @@ import org.jspecify.annotations.Nullable;
 /// which duplicates are neighbours. PostgreSQL's counterpart is `nbtsort.c`. Belongs to one
 /// statement's thread.
 final class IndexBuild implements AutoCloseable {
+    /// With less memory a thread would write so many runs that merging them takes further passes.
+    private static final long THREAD_BYTES_MIN = Thresholds.of(2 << 20, 1);
+
+    /// Computes what to store for a row. Belongs to one thread.
+    interface Encoder {
+        void encode(KeyCursor stored, @Nullable Object[] row, BiConsumer<byte[], byte[]> store);
+    }
+
     private final IndexEntryBuilder entries;
     private final Transaction transaction;
     private final ConstraintViolations violations;
-    private final KeySorter sorter;
-    private final @Nullable EntryRecords records;
+    private final long memory;
+    private final List<KeySorter> sorters = new ArrayList<>();
     private byte[] previous = {};
     private int previousLength = -1;
 
@@ -25,27 +39,75 @@ final class IndexBuild implements AutoCloseable {
         this.entries = entries;
         transaction = execution.transaction();
         violations = new ConstraintViolations(layout, execution);
-        var index = entries.keys().index();
-        records = index.hasRecords() ? new EntryRecords(index) : null;
-        var setting = String.valueOf(execution.env().setting("maintenance_work_mem"));
-        long share = Runtime.getRuntime().maxMemory() / 24;
-        sorter =
-                new KeySorter(
-                        Math.min(StatementMemory.of(setting).work(), Math.min(share, 1 << 30)));
+        memory = memory(execution);
     }
 
-    /// Adds the entries of a row and its record, unless a partial index leaves the row out.
-    void addEntries(byte[] rowKey, @Nullable Object[] row, long revision) {
-        var made = entries.entries(rowKey, row);
-        made.forEach(entry -> sorter.add(entry.key(), entry.value()));
-        if (records != null) {
-            records.write(rowKey, made, revision, sorter::add);
+    /// Returns the memory for the sort of a DDL statement.
+    static long memory(Execution execution) {
+        var setting = String.valueOf(execution.env().setting("maintenance_work_mem"));
+        long share = Runtime.getRuntime().maxMemory() / 24;
+        return Math.min(StatementMemory.of(setting).work(), Math.min(share, 1 << 30));
+    }
+
+    /// Adds what the encoders make of the rows of a scan. Each thread has an encoder, and sorts its
+    /// own results in its share of the memory.
+    void addAll(DdlScan scan, Function<Execution, Encoder> encoders) {
+        scan.inParallel(
+                        entries.expressions(),
+                        (int) (memory / THREAD_BYTES_MIN),
+                        (own, threads) ->
+                                new Part(encoders.apply(own), new KeySorter(memory / threads)))
+                .forEach(part -> sorters.add(part.sorter));
+    }
+
+    private record Part(Encoder encoder, KeySorter sorter) implements DdlScan.Visitor {
+        @Override
+        public void take(KeyCursor stored, @Nullable Object[] row) {
+            encoder.encode(stored, row, sorter::add);
+        }
+
+        @Override
+        public void finish() {
+            sorter.sort();
+        }
+
+        @Override
+        public void discard() {
+            sorter.close();
         }
     }
 
-    /// Adds a stored row under its primary key.
+    /// Returns the encoder of a row's entries and its record.
+    ///
+    /// @param isPrivate whether the rows are the transaction's own, and so have no revision yet
+    static Encoder ofEntries(IndexEntryBuilder entries, boolean isPrivate) {
+        var index = entries.keys().index();
+        var records = index.hasRecords() ? new EntryRecords(index) : null;
+        return (stored, row, store) -> {
+            var made = entries.entries(stored.key(), row);
+            made.forEach(entry -> store.accept(entry.key(), entry.value()));
+            if (records != null) {
+                records.write(stored.key(), made, isPrivate ? 0 : stored.revision(), store);
+            }
+        };
+    }
+
+    /// Adds a stored row under its primary key, in a build without [#addAll].
     void addRow(byte[] key, byte[] value) {
-        sorter.add(key, value);
+        if (sorters.isEmpty()) {
+            sorters.add(new KeySorter(memory));
+        }
+        sorters.getFirst().add(key, value);
+    }
+
+    /// Writes a row at once, without a sort. That is right in any order, but fast only while the
+    /// keys ascend.
+    void writeRow(byte[] key, byte[] value, BiFunction<byte[], byte[], @Nullable Object[]> rowOf) {
+        if (transaction.getNewest(key) != null) {
+            throw violations.duplicateInBuild(
+                    entries.keys().index(), entries.values(rowOf.apply(key, value)));
+        }
+        transaction.put(key, value);
     }
 
     /// Writes everything that was added. Throws 23505 for a duplicate.
@@ -53,15 +115,17 @@ final class IndexBuild implements AutoCloseable {
     /// @param rowOf returns the row to which a stored key and value belong
     void finish(BiFunction<byte[], byte[], @Nullable Object[]> rowOf) {
         var index = entries.keys().index();
-        sorter.forEach((key, value) -> {
-            if (index.isUnique() && hasValuesOfPrevious(key, value)) {
-                @Nullable Object[] values = entries.values(rowOf.apply(key, value));
-                if (entries.keys().isConstrained(values)) {
-                    throw violations.duplicateInBuild(index, values);
-                }
-            }
-            transaction.put(key, value);
-        });
+        KeySorter.merge(
+                sorters,
+                (key, value) -> {
+                    if (index.isUnique() && hasValuesOfPrevious(key, value)) {
+                        @Nullable Object[] values = entries.values(rowOf.apply(key, value));
+                        if (entries.keys().isConstrained(values)) {
+                            throw violations.duplicateInBuild(index, values);
+                        }
+                    }
+                    transaction.put(key, value);
+                });
     }
 
     /// Compares whole keys, except in a deferrable index, where every key ends with the row's key.
@@ -80,6 +144,6 @@ final class IndexBuild implements AutoCloseable {
 
     @Override
     public void close() {
-        sorter.close();
+        sorters.forEach(KeySorter::close);
     }
 }

@@ -6,7 +6,10 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the values of one index from a row, and whether a partial index contains the row.
@@ -74,6 +77,16 @@ final class IndexEntryBuilder {
 
     private static boolean reads(@Nullable Expr expression, int position) {
         return expression != null && LargeValues.uses(expression, 0, position);
+    }
+
+    /// Returns the expressions and the predicate of the index.
+    List<Expr> expressions() {
+        var all = new ArrayList<Expr>();
+        if (rule != null) {
+            rule.parts().stream().filter(Objects::nonNull).forEach(all::add);
+            Optional.ofNullable(rule.predicate()).ifPresent(all::add);
+        }
+        return all;
     }
 
     boolean covers(@Nullable Object[] row) {

@@ -74,8 +74,8 @@ public final class IndexValidation implements AutoCloseable {
     }
 
     /// Records that all entries of the build are written, and that its commit comes next.
-    public void noteBuilt() {
-        try (var now = transactions.store().open()) {
+    public void noteBuilt(Transaction build) {
+        try (var now = build.openNewest()) {
             builtRevision = now.position().revision();
         }
     }

@@ -38,7 +38,12 @@ final class KeyRangeSplitter {
 
     /// Returns between one and `count` ranges, in key order.
     static List<KeyRange> split(Transaction transaction, byte[] from, byte[] to, int count) {
-        var view = transaction.snapshots().view();
+        return split(transaction, transaction.snapshots().view(), from, to, count);
+    }
+
+    /// @param view the state whose rows are divided
+    static List<KeyRange> split(
+            Transaction transaction, ReadView view, byte[] from, byte[] to, int count) {
         var borders = new TreeSet<Key>();
         var parts = new PriorityQueue<Part>(Comparator.comparingDouble(part -> -part.share));
         if (count > 1) {

@@ -125,6 +125,14 @@ final class ParentCheck {
                 layout, index, index.prefix(new KeyBuilder(), sought, sought.length).toByteArray());
     }
 
+    /// Returns the key that the parent of these values has in its index, or null if no parent can
+    /// have them.
+    byte @Nullable [] entryOf(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        var sought = locate(constraint, child, parent, values);
+        return sought == null ? null : sought.entry;
+    }
+
     /// Throws 23503 if the partition that a key refers to has the parent of these values.
     void checkAbsent(Constraint key, TableLayout child, @Nullable Object[] values) {
         var foreign = Objects.requireNonNull(key.foreign());

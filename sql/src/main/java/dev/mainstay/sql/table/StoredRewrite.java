@@ -17,7 +17,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
@@ -28,9 +27,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
@@ -109,39 +108,13 @@ public final class StoredRewrite implements TableRewrite {
         return true;
     }
 
-    private interface RowVisitor {
-        void take(byte[] key, @Nullable Object[] row);
+    /// Returns a scan of the newest version of every row.
+    private DdlScan scan(Relation table, IntPredicate isWanted, Execution execution) {
+        return new DdlScan(tables.layout(table, execution), false, isWanted, execution);
     }
 
-    /// Visits the newest version of every row. Each row gets a new array.
-    private void forEach(Relation table, Execution execution, RowVisitor user) {
-        forEach(table, false, _ -> true, execution, (rows, row) -> user.take(rows.key(), row));
-    }
-
-    /// @param isOfSnapshot whether to visit the rows of the statement's snapshot instead
-    /// @param isWanted whether to decode the column at a position, or leave it null
-    private void forEach(
-            Relation table,
-            boolean isOfSnapshot,
-            IntPredicate isWanted,
-            Execution execution,
-            BiConsumer<KeyCursor, @Nullable Object[]> user) {
-        var progress = execution.env().session().progress();
-        var layout = tables.layout(table, execution);
-        int[] wanted = IntStream.range(0, layout.codec().columns()).filter(isWanted).toArray();
-        var from = TableLayout.prefix(table.storage());
-        var to = IndexKeys.endOfPrefix(from);
-        var transaction = execution.transaction();
-        try (KeyCursor rows =
-                isOfSnapshot
-                        ? transaction.scan(from, to, false)
-                        : transaction.scanNewest(from, to)) {
-            while (rows.next()) {
-                progress.add(Progress.Counter.TUPLES_DONE, 1);
-                execution.checkCancelled();
-                user.accept(rows, layout.decode(rows, wanted, transaction));
-            }
-        }
+    private void forEach(Relation table, Execution execution, DdlScan.Visitor visitor) {
+        scan(table, _ -> true, execution).forEach(visitor);
     }
 
     @Override
@@ -167,12 +140,12 @@ public final class StoredRewrite implements TableRewrite {
             boolean isOfSnapshot = !index.isValid();
             var entries = new IndexEntryBuilder(keys, rules, execution);
             try (var build = new IndexBuild(layout, entries, execution)) {
-                forEach(
-                        table,
-                        isOfSnapshot,
-                        entries::reads,
-                        execution,
-                        (rows, row) -> build.addEntries(rows.key(), row, rows.revision()));
+                boolean isPrivate = StorageTransfer.isPrivate(table, transaction);
+                build.addAll(
+                        new DdlScan(layout, isOfSnapshot, entries::reads, execution),
+                        own ->
+                                IndexBuild.ofEntries(
+                                        new IndexEntryBuilder(keys, rules, own), isPrivate));
                 build.finish((key, value) -> {
                     var rowKey = IndexKeys.rowKey(table.storage(), key, value, 0);
                     var row =
@@ -198,7 +171,7 @@ public final class StoredRewrite implements TableRewrite {
             var queue = new KeyRechecks(tables.foreignKeys(execution));
             var check =
                     new ExclusionCheck(tables.layout(table, execution), entries, execution, queue);
-            forEach(table, false, entries::reads, execution, check::checkExisting);
+            scan(table, entries::reads, execution).forEach(check::checkExisting);
         }
     }
 
@@ -218,22 +191,25 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public boolean hasRowsInPlace(Context context, Relation table, Index primary) {
         try (var execution = execution(context)) {
-            var rules = context.env().engine().tableRules().of(table);
             var keys = new IndexKeys(primary, table.storage(), execution::type);
-            var entries = new IndexEntryBuilder(keys, rules, execution);
-            var sink = new KeyBuilder();
-            boolean[] isSame = {true};
-            forEach(
-                    table,
-                    false,
-                    entries::reads,
-                    execution,
-                    (rows, row) ->
-                            isSame[0] &=
-                                    Arrays.equals(
-                                            rows.key(),
-                                            entries.uniqueKey(sink, entries.values(row))));
-            return isSame[0];
+            var scan =
+                    scan(
+                            table,
+                            new IndexEntryBuilder(keys, Plan.RowRules.NONE, execution)::reads,
+                            execution);
+            scan.check(
+                    List.of(),
+                    own -> {
+                        var entries = new IndexEntryBuilder(keys, Plan.RowRules.NONE, own);
+                        var sink = new KeyBuilder();
+                        return (stored, row) -> {
+                            var key = entries.uniqueKey(sink, entries.values(row));
+                            if (!Arrays.equals(stored.key(), key)) {
+                                scan.stop();
+                            }
+                        };
+                    });
+            return !scan.isStopped();
         }
     }
 
@@ -243,55 +219,51 @@ public final class StoredRewrite implements TableRewrite {
             return;
         }
         try (var execution = execution(context)) {
+            var layout = tables.layout(table, execution);
             if (constraint.kind() == ConstraintKind.FOREIGN_KEY) {
-                checkParents(table, constraint, execution);
+                var parents = new ParentCheck(execution, tables.foreignKeys(execution), false);
+                new ForeignKeyValidation(layout, constraint, parents, execution).run();
                 return;
             }
             var rule = context.env().engine().tableRules().of(table).checks().get(constraint.oid());
             if (rule == null) {
                 throw new AssertionError("no rule for " + constraint.name());
             }
-            var condition = LargeValues.compile(rule, execution);
-            forEach(
-                    table,
-                    execution,
-                    (_, row) -> {
-                        if (condition.value(row, Evaluator.NO_ROW) instanceof Boolean holds
-                                && !holds) {
-                            throw new SqlException(
-                                            SqlState.CHECK_VIOLATION,
-                                            "check constraint \"%s\" of relation \"%s\" is violated by some row"
-                                                    .formatted(constraint.name(), table.name()))
-                                    .about(
-                                            new ConstraintViolations(
-                                                            tables.layout(table, execution),
-                                                            execution)
-                                                    .schema(),
-                                            table.name(),
-                                            null,
-                                            null,
-                                            constraint.name());
-                        }
-                    });
+            if (isFalseForAnyRow(table, rule, execution)) {
+                throw new SqlException(
+                                SqlState.CHECK_VIOLATION,
+                                "check constraint \"%s\" of relation \"%s\" is violated by some row"
+                                        .formatted(constraint.name(), table.name()))
+                        .about(
+                                new ConstraintViolations(layout, execution).schema(),
+                                table.name(),
+                                null,
+                                null,
+                                constraint.name());
+            }
         }
     }
 
     @Override
     public boolean isFalseForAnyRow(Context context, Relation table, Expr condition) {
         try (var execution = execution(context)) {
-            var test = LargeValues.compile(RowRuleReader.row(table, condition), execution);
-            boolean[] isFalse = {false};
-            forEach(
-                    table,
-                    execution,
-                    (_, row) ->
-                            isFalse[0] =
-                                    isFalse[0]
-                                            || (test.value(row, Evaluator.NO_ROW)
-                                                            instanceof Boolean holds
-                                                    && !holds));
-            return isFalse[0];
+            return isFalseForAnyRow(table, RowRuleReader.row(table, condition), execution);
         }
+    }
+
+    private boolean isFalseForAnyRow(Relation table, Expr rule, Execution execution) {
+        var scan = scan(table, position -> LargeValues.uses(rule, 0, position), execution);
+        scan.check(
+                List.of(rule),
+                own -> {
+                    var test = LargeValues.compile(rule, own);
+                    return (_, row) -> {
+                        if (test.value(row, Evaluator.NO_ROW) instanceof Boolean holds && !holds) {
+                            scan.stop();
+                        }
+                    };
+                });
+        return scan.isStopped();
     }
 
     @Override
@@ -304,22 +276,6 @@ public final class StoredRewrite implements TableRewrite {
             }
         }
         return found;
-    }
-
-    private void checkParents(Relation table, Constraint constraint, Execution execution) {
-        var layout = tables.layout(table, execution);
-        var parents = new ParentCheck(execution, tables.foreignKeys(execution), false);
-        int referred = Objects.requireNonNull(constraint.foreign()).table();
-        var parent = Objects.requireNonNull(execution.catalog().relation(referred));
-        forEach(
-                table,
-                execution,
-                (_, row) -> {
-                    @Nullable Object[] values = ForeignKeyChecks.values(constraint.columns(), row);
-                    if (parents.isNeeded(constraint, layout, values)) {
-                        parents.check(constraint, layout, parent, values);
-                    }
-                });
     }
 
     @Override
@@ -357,18 +313,22 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void checkNotNull(Context context, Relation table, List<Integer> columns) {
         try (var execution = execution(context)) {
-            forEach(
-                    table,
-                    execution,
-                    (_, row) -> {
-                        for (int column : columns) {
-                            if (row[column - 1] == null) {
-                                throw new ConstraintViolations(
-                                                tables.layout(table, execution), execution)
-                                        .hasNulls(table.column(column));
-                            }
-                        }
-                    });
+            var layout = tables.layout(table, execution);
+            scan(table, position -> columns.contains(position + 1), execution)
+                    .check(List.of(), own -> (_, row) -> checkNotNull(layout, columns, row, own));
+        }
+    }
+
+    private static void checkNotNull(
+            TableLayout layout,
+            List<Integer> columns,
+            @Nullable Object[] row,
+            Execution execution) {
+        for (int column : columns) {
+            if (row[column - 1] == null) {
+                throw new ConstraintViolations(layout, execution)
+                        .hasNulls(layout.table().column(column));
+            }
         }
     }
 
@@ -384,35 +344,56 @@ public final class StoredRewrite implements TableRewrite {
     public void rewrite(
             Context context, Relation before, Relation after, Map<Integer, Expr> values) {
         try (var execution = execution(context)) {
-            var layout = tables.layout(after, execution);
-            var rules = rewriteRules(context, before, after);
-            var loader = tables.loader(after, rules, execution);
-            var primary = layout.primary();
-            if (primary == null) {
-                convert(
-                        before,
-                        after,
-                        values,
-                        execution,
-                        row -> loader.addRewritten(row, context.transaction()::put));
+            if (values.isEmpty() && RowRekeying.isEnough(before, after)) {
+                var source = tables.layout(before, execution);
+                new RowRekeying(source, tables.layout(after, execution), execution).run();
             } else {
-                try (var build =
-                        new IndexBuild(
-                                layout,
-                                new IndexEntryBuilder(primary, rules, execution),
-                                execution)) {
-                    convert(
-                            before,
-                            after,
-                            values,
-                            execution,
-                            row -> loader.addRewritten(row, build::addRow));
-                    build.finish(
-                            (key, value) -> layout.decode(key, value, 0, context.transaction()));
-                }
+                encodeAgain(before, after, values, rewriteRules(context, before, after), execution);
             }
         }
         buildIndexes(context, after);
+    }
+
+    private void encodeAgain(
+            Relation before,
+            Relation after,
+            Map<Integer, Expr> values,
+            Plan.RowRules rules,
+            Execution execution) {
+        var transaction = execution.transaction();
+        var layout = tables.layout(after, execution);
+        var loader = tables.loader(after, rules, execution);
+        var primary = layout.primary();
+        if (primary == null) {
+            convert(
+                    before,
+                    after,
+                    values,
+                    execution,
+                    row -> loader.addRewritten(row, transaction::put));
+            return;
+        }
+        BiFunction<byte[], byte[], @Nullable Object[]> rowOf =
+                (key, value) -> layout.decode(key, value, 0, transaction);
+        var entries = new IndexEntryBuilder(primary, rules, execution);
+        try (var build = new IndexBuild(layout, entries, execution)) {
+            BiConsumer<byte[], byte[]> store =
+                    keepsOrder(before, primary.index(), values)
+                            ? (key, value) -> build.writeRow(key, value, rowOf)
+                            : build::addRow;
+            convert(before, after, values, execution, row -> loader.addRewritten(row, store));
+            build.finish(rowOf);
+        }
+    }
+
+    /// Returns whether a rewrite changes only columns outside the primary key. Without any such
+    /// change, as in REINDEX, the keys themselves may be the reason for the rewrite.
+    private static boolean keepsOrder(Relation before, Index key, Map<Integer, Expr> values) {
+        var old = before.rowIndex();
+        return old != null
+                && old.parts().equals(key.parts())
+                && !values.isEmpty()
+                && key.parts().stream().noneMatch(part -> values.containsKey(part.column()));
     }
 
     /// Returns the rules for rewritten rows. As in PostgreSQL, a generated column keeps its stored
@@ -488,7 +469,7 @@ public final class StoredRewrite implements TableRewrite {
                     differences.addNew(row);
                 }
             }
-            forEach(table, execution, differences::addStored);
+            forEach(table, execution, (stored, row) -> differences.addStored(stored.key(), row));
             differences.write();
             context.transaction().keyLocks().awaitPipelined();
         }

@@ -113,16 +113,17 @@ public final class TableLayout {
     }
 
     /// Decodes the columns of the cursor's row at these positions, and leaves the others null.
-    @Nullable Object[] decode(KeyCursor stored, int[] positions, Transaction transaction) {
-        if (positions.length == codec.columns()) {
-            return decode(stored.key(), stored.value(), stored.valueOffset(), transaction);
-        }
+    @Nullable Object[] decode(KeyCursor stored, int[] positions, LargeValue.Chunks chunks) {
         @Nullable Object[] row = new @Nullable Object[codec.columns()];
-        var chunks = LargeValues.chunks(transaction);
+        var key = stored.key();
+        var bytes = stored.sharedBytes();
+        int offset = stored.sharedOffset();
+        if (positions.length == row.length) {
+            codec.decodeAll(key, bytes, offset, row, chunks);
+            return row;
+        }
         for (int position : positions) {
-            row[position] =
-                    codec.decode(
-                            stored.key(), stored.value(), stored.valueOffset(), position, chunks);
+            row[position] = codec.decode(key, bytes, offset, position, chunks);
         }
         return row;
     }

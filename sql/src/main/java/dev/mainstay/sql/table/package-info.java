@@ -24,7 +24,8 @@
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].
 /// - For subscriptions: [ReplicaWriter], [RowSearch], [SortedLoad]. For large loads:
 ///   [StorageTransfer].
-/// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader], [IndexBuild].
+/// - For DDL: [TableRewrite], [StoredRewrite], [DdlScan], [RowLoader], [RowRekeying], [IndexBuild],
+///   [ForeignKeyValidation].
 /// - For concurrent index builds: [InvalidIndex], [IndexValidation].
 /// - For `amcheck`: [IndexCheck].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].

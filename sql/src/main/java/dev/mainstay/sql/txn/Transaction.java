@@ -281,11 +281,27 @@ public final class Transaction {
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
         privateRanges.settle(from);
         try (var view = store.open()) {
-            var cursor = merged(view, Integer.MAX_VALUE, from, to, false);
-            return privateRanges.contains(from)
-                    ? cursor.onClose(buffer.pin(KeyRange.copyOf(from, to)))
-                    : cursor;
+            return scanNewest(view, from, to);
         }
+    }
+
+    /// Opens the newest state for several scans, between which the transaction must not write.
+    public ReadView openNewest() {
+        privateRanges.settle();
+        return store.open();
+    }
+
+    /// @param view from [#openNewest]
+    public KeyCursor scanNewest(ReadView view, byte[] from, byte @Nullable [] to) {
+        var cursor = merged(view, Integer.MAX_VALUE, from, to, false);
+        return privateRanges.contains(from)
+                ? cursor.onClose(buffer.pin(KeyRange.copyOf(from, to)))
+                : cursor;
+    }
+
+    /// Whether the transaction has writes in a range that the store does not have yet.
+    public boolean hasBuffered(byte[] from, byte[] to) {
+        return buffer.cursor(from, to, false).peek() != null;
     }
 
     private MergedCursor merged(

@@ -210,7 +210,7 @@ final class IndexPhases {
         validation = new IndexValidation(transactions, Objects.requireNonNull(snapshot));
         var index = Objects.requireNonNull(changed.index(empty.oid()));
         ddl.fill(changed, index, Objects.requireNonNull(command));
-        validation.noteBuilt();
+        validation.noteBuilt(ddl.context.transaction());
     }
 
     private void endValidation() {

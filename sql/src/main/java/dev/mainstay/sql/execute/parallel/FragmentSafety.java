@@ -46,6 +46,11 @@ final class FragmentSafety {
                                 .allMatch(call -> isCombinable(call, execution)));
     }
 
+    /// Tests an expression that is no part of a plan.
+    static boolean isSafe(Expr expression) {
+        return !ExprTree.contains(expression, part -> !isSafe(part, Set.of()));
+    }
+
     private static void addTree(Plan plan, List<Plan> steps) {
         steps.add(plan);
         PlanTree.inputs(plan).forEach(input -> addTree(input, steps));

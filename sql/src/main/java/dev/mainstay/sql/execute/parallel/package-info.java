@@ -3,6 +3,7 @@
 ///
 /// - The decision: [ParallelPlanner], [FragmentSafety].
 /// - Running ranges: [GatherRows], [RangeQueue], [RangeRun], [FragmentSteps], [WorkerEnv].
+/// - For DDL: [MaintenanceWorkers].
 /// - Other nodes: [RangeRequest], [PlanTuples], [RangeServer].
 @NullMarked
 package dev.mainstay.sql.execute.parallel;
