@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Loads, index builds and rewrites, with runs so small that a few thousand rows fill many.
@@ -75,6 +76,73 @@ class BulkLoadTest {
                                 "create table t (i int primary key); insert into t select"
                                         + " generate_series(1, 3000) union all select 2500"))
                 .contains("23505");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "create index on t (k); update t set k = 0 where i = 7; delete from t where i = 9",
+                "alter table t add primary key (k); alter table t drop constraint t_pkey;"
+                        + " create table u as select * from t order by i; drop table t;"
+                        + " alter table u rename to t",
+                "begin; truncate t; insert into t select generate_series(-5, 2); insert into t"
+                        + " select generate_series(3, 3000)"
+            })
+    void aPrimaryKey_onAColumnThatWasLoadedInOrder_writesNoRow(String before) {
+        ask(LOAD + "; create extension amcheck");
+        assertThat(ask(before)).doesNotContain("!");
+        var file = ask("select pg_relation_filenode('t')");
+        long loaded = replica.ingests();
+
+        assertThat(ask("alter table t add primary key (i)")).doesNotContain("!");
+
+        assertThat(replica.ingests()).isEqualTo(loaded);
+        assertThat(ask("select pg_relation_filenode('t')")).isEqualTo(file);
+        assertThat(ask("select bt_index_check('t_pkey', true)")).doesNotContain("!");
+        assertThat(ask("select i from t where i = 2999")).contains("2999");
+        assertThat(ask("insert into t values (2999)")).contains("23505");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "update t set i = 4000 where i = 1500 | 4000",
+                "insert into t values (4000) | 4000",
+                "update t set i = 7 where i = 1500 | 23505",
+                "insert into t values (3000) | 23505",
+                "update t set i = null where i = 1500 | 23502",
+            })
+    void aPrimaryKey_noticesRowsThatAreNotUnderTheirPresumedKeys(String change, String answer) {
+        ask(LOAD);
+        ask(change);
+
+        assertThat(ask("alter table t add primary key (i); select i from t where i = 4000"))
+                .contains(answer);
+    }
+
+    @Test
+    void rowsWithoutAPrimaryKey_keepTheOrderOfTheirInserts() {
+        ask(
+                "create table t (i int); insert into t values (5), (7), (7), (9); insert into t"
+                        + " values (10)");
+        ask("create table u (i int); insert into u values (5), (6)");
+        ask("insert into u values (1), (null), (8)");
+
+        assertThat(ask("select array(table t), array(table u)"))
+                .contains("{5,7,7,9,10}|{5,6,1,NULL,8}");
+    }
+
+    @Test
+    void untilFormatFour_aPrimaryKeyRewritesItsTable() {
+        replica.setFormat(3);
+        ask(LOAD);
+        long loaded = replica.ingests();
+
+        ask("alter table t add primary key (i)");
+
+        assertThat(replica.ingests()).isGreaterThan(loaded);
     }
 
     @Test

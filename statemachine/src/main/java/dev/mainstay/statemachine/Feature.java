@@ -145,6 +145,10 @@ public enum Feature {
     READ_LEASES(4, "ha.read_leases"),
     /// Every member obeys the stored `max_connections` and `superuser_reserved_connections`.
     CONNECTION_LIMITS(4, "a limit on connections"),
+
+    /// A load stores the rows of a table without a primary key under the keys that one would give
+    /// them, so that adding the key moves no row.
+    PRESUMED_KEYS(4, "a primary key that is added without a rewrite"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -153,10 +153,15 @@ public final class NewestCatalog {
         return List.copyOf(columns);
     }
 
-    /// The snapshot lacks the entries of a newer index.
+    /// The snapshot lacks the entries of a newer index. If that is a primary key which was added
+    /// without a rewrite, the snapshot may also have rows that are stored under other keys.
     private static List<Index> indexes(Relation table, Relation old) {
         return table.indexes().stream()
                 .map(index -> hasEntries(old, index) ? index : index.unusable(index.storage()))
+                .map(index ->
+                        index.holdsRows() && old.rowIndex() == null
+                                ? index.withIsPrimary(false)
+                                : index)
                 .toList();
     }
 

@@ -19,6 +19,7 @@ public final class RowNumbers {
 
     private static final long FEW = Thresholds.of(1_024, 2);
     private static final long BLOCK_MAX = 1 << 20;
+    private static final long LOAD_BLOCK = 1 << 30;
 
     private final TransactionManager transactions;
 
@@ -44,7 +45,10 @@ public final class RowNumbers {
 
     /// Returns the numbers for the rows that one statement inserts. A statement that has inserted
     /// many rows reserves ever larger blocks, so that a load seldom waits for the log.
-    LongSupplier forStatement(Relation table, Transaction transaction) {
+    ///
+    /// @param isNew whether the storage is new in this transaction. A load of it reserves only one
+    ///   large block, because each further commit would make the load yield as to another writer
+    LongSupplier forStatement(Relation table, Transaction transaction, boolean isNew) {
         if (transaction.dryRun.isRunning()) {
             return transaction.dryRun::unusedNumber;
         }
@@ -56,7 +60,8 @@ public final class RowNumbers {
             @Override
             public long getAsLong() {
                 if (next == end) {
-                    long count = used < FEW ? 1 : Math.min(4 * used, BLOCK_MAX);
+                    long count =
+                            used < FEW ? 1 : isNew ? LOAD_BLOCK : Math.min(4 * used, BLOCK_MAX);
                     next = allocate(table.storage(), count);
                     end = next + count;
                 }

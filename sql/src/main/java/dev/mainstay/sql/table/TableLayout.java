@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// each version of the table's descriptor.
 ///
 /// Every key begins with `Keyspace.TABLE` and the storage number of the table or index. A row's key
-/// continues with its primary key. If the table has none, or a deferrable one, it continues with a
-/// number from [RowNumbers].
+/// continues with its primary key. If the table has none, or a deferrable one, it continues with
+/// one of the [HiddenKeys].
 public final class TableLayout {
 
     static final int PREFIX_BYTES = 5;

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
@@ -29,7 +28,10 @@ final class TableWriter {
     private final TableLayout layout;
     private final Transaction transaction;
     final ConstraintViolations violations;
-    private final LongSupplier rowNumbers;
+
+    /// Null if the rows are stored under a primary key.
+    private final @Nullable HiddenKeys hiddenKeys;
+
     private final ForeignKeyChecks foreignKeys;
     private final KeyRechecks rechecks;
     private final LargeValueWriter largeValues;
@@ -58,7 +60,10 @@ final class TableWriter {
             RowNumbers numbers,
             ForeignKeyChecks foreignKeys) {
         this.layout = layout;
-        rowNumbers = numbers.forStatement(layout.table(), execution.transaction());
+        hiddenKeys =
+                layout.primary() == null
+                        ? new HiddenKeys(layout, execution.transaction(), numbers)
+                        : null;
         this.counts = numbers.counts(execution.transaction(), layout.table().oid());
         this.foreignKeys = foreignKeys;
         rechecks = new KeyRechecks(foreignKeys);
@@ -231,8 +236,7 @@ final class TableWriter {
     /// Passes the key and the value of a row of a table rewrite to `store`. Indexes, foreign keys
     /// and triggers are skipped.
     void encodeRewritten(@Nullable Object[] row, BiConsumer<byte[], byte[]> store) {
-        var key =
-                primary == null ? nextNumberedKey() : primary.uniqueKey(sink, primary.values(row));
+        var key = primary == null ? hiddenKey(row) : primary.uniqueKey(sink, primary.values(row));
         store.accept(key, encodeNew(key, row));
     }
 
@@ -251,15 +255,15 @@ final class TableWriter {
         indexes.clear();
     }
 
-    private byte[] nextNumberedKey() {
-        return TableLayout.numbered(layout.table().storage(), rowNumbers.getAsLong());
+    private byte[] hiddenKey(@Nullable Object[] row) {
+        return Objects.requireNonNull(hiddenKeys).next(row);
     }
 
     /// Stores a new row, and returns its key.
     private byte[] storeNewRow(@Nullable Object[] row) {
         byte[] key;
         if (primary == null) {
-            key = nextNumberedKey();
+            key = hiddenKey(row);
         } else {
             @Nullable Object[] values = primary.values(row);
             key = primary.uniqueKey(sink, values);

@@ -4,7 +4,7 @@
 /// parallel scan runs on the statement's thread.
 ///
 /// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
-///   [RowNumbers].
+///   [RowNumbers], [HiddenKeys].
 /// - Values outside their rows: [LargeValues], [LargeValueWriter].
 /// - Scans: [ScanSource], [TableScan], [IndexScan], [IndexSeeks], [IndexRange], [ScanProjection],
 ///   [LastWrite], [EntryProjection], [RowBitmap], [TidScan].

@@ -175,6 +175,12 @@ public final class PrivateRanges {
         return find(key) != null;
     }
 
+    /// Returns whether a key lies in one of the ranges, above all keys that were written there.
+    public boolean isAboveAll(byte[] key) {
+        var range = find(key);
+        return range != null && range.isAboveAll(key);
+    }
+
     private @Nullable PrivateRange find(byte[] key) {
         if (lastFound != null && lastFound.contains(key)) {
             return lastFound;

@@ -29,7 +29,9 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +60,9 @@ final class AlterTableState {
 
     /// Whether the table must be rewritten.
     boolean needsRewrite;
+
+    /// Whether the rows must be stored under the draft's primary key, which is new.
+    private boolean hasNewRowIndex;
 
     /// Whether PostgreSQL rewrites the table too.
     boolean isRewrittenInPostgres;
@@ -264,7 +269,7 @@ final class AlterTableState {
     /// Has the rows put into a new index of the draft at the end.
     void build(Index index) {
         if (index.holdsRows()) {
-            needsRewrite = true;
+            hasNewRowIndex = true;
         } else {
             newIndexes.add(index);
         }
@@ -368,7 +373,7 @@ final class AlterTableState {
                 new ForeignKeyDdl(ddl, naming)
                         .lockKeysOver(draft.build(), changed, TableLockMode.SHARE_ROW_EXCLUSIVE);
         Relation after;
-        if (needsRewrite && before.storage() != 0) {
+        if (before.storage() != 0 && (needsRewrite || (hasNewRowIndex && !keepsRows()))) {
             constants.forEach(values::putIfAbsent);
             var rebuild = new TableRebuild(ddl);
             after =
@@ -393,6 +398,27 @@ final class AlterTableState {
                                         ddl.rewriteContext(),
                                         ddl.current(key.child()),
                                         key.constraint()));
+    }
+
+    /// Returns whether all rows are already stored under their new primary key, as a load may have
+    /// presumed it. A fixed snapshot of this transaction could show other rows, which are not.
+    private boolean keepsRows() {
+        var key = draft.build().rowIndex();
+        boolean isInPlace =
+                key != null
+                        && ddl.allows(Feature.PRESUMED_KEYS)
+                        && ddl.context.transaction().isolation() == Isolation.READ_COMMITTED
+                        && before.rowIndex() == null
+                        && !before.columns().isEmpty()
+                        && key.parts().size() == 1
+                        && key.parts().getFirst().column() == 1
+                        && key.parts().getFirst().type() == before.column(1).type()
+                        && ddl.rewrite().hasRowsInPlace(ddl.rewriteContext(), before, key);
+        if (isInPlace) {
+            // No row is stored under the key of a null.
+            notNull.removeIf(column -> column == 1);
+        }
+        return isInPlace;
     }
 
     private void checkNotNull(Relation table) {
