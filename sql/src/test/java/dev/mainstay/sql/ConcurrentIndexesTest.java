@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.support.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Concurrent index builds beside writers on two nodes. `isolation/concurrent-indexes.txt` compares
 /// the waits and errors with PostgreSQL's. `-Dbuilds=300` runs for longer.
@@ -105,6 +108,45 @@ class ConcurrentIndexesTest {
             isOver.set(true);
             writers.forEach(CompletableFuture::join);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, false", "30, true", "2500, false"})
+    void validation_findsTheChangesOfASmallAndOfALargeCommit_withOrWithoutHistory(
+            int changed, boolean isHistoryGone) {
+        var admin = connect(0);
+        admin.ask(
+                """
+                create extension amcheck;
+                create table t as select i as id, i as v from generate_series(1, 3000) i;
+                create function held(int) returns int immutable language plpgsql as
+                  'begin if $1 = 1 then perform pg_advisory_xact_lock(1); end if; return $1; end';
+                select pg_advisory_lock(1)
+                """);
+        var builder = connect(0);
+        var build =
+                CompletableFuture.supplyAsync(
+                        () -> builder.ask("create index concurrently i on t (held(v))"),
+                        work -> Thread.ofPlatform().start(work));
+        Await.until(
+                "the build waits",
+                () -> admin.ask("select 'w' from pg_locks where not granted").contains("w\n"));
+        var client = new TextClient();
+        try (var small = new MemoryServer(first.newTransactionManager(2 << 10));
+                var writer = small.open(client)) {
+            assertThat(client.ask(writer, "update t set v = -v where id between 2 and " + changed))
+                    .startsWith("UPDATE");
+        }
+        assertThat(first.intentSets()).isNotEmpty();
+        admin.ask("delete from t where id = 2999; insert into t values (0, 0)");
+        if (isHistoryGone) {
+            first.forgetHistory();
+        }
+
+        admin.ask("select pg_advisory_unlock(1)");
+
+        assertThat(build.join()).isEqualTo("CREATE INDEX\n");
+        assertThat(admin.ask("select bt_index_check('i', true)")).endsWith("SELECT 1\n");
     }
 
     @Test

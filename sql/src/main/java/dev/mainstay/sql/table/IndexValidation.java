@@ -9,6 +9,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It compares the snapshot of the build with a second one. Only two kinds of entries can be wrong:
 /// those of rows that differ between the snapshots, and those that writers have stored since the
-/// build. Both are found by sequential scans, and corrected in small transactions. The object spans
-/// these transactions, on one thread.
+/// build. Both are found in the history ([RangeChanges]) or else by sequential scans, and corrected
+/// in small transactions. The object spans these transactions, on one thread.
 ///
 /// An index with [EntryRecords] is corrected row by row, by what the records list. Any other index
 /// is corrected entry by entry.
@@ -53,6 +54,9 @@ public final class IndexValidation implements AutoCloseable {
 
     /// No writer has stored an entry up to this revision.
     private long builtRevision;
+
+    /// The second snapshot, which this object closes.
+    private @Nullable ReadView second;
 
     private @Nullable Scans scans;
     private long batchBytes;
@@ -100,8 +104,13 @@ public final class IndexValidation implements AutoCloseable {
             var entries = new InvalidIndex(layout, builder, execution);
             var progress = env.session().progress();
             if (scans == null) {
-                scans = new Scans(table, index, descriptor);
-                progress.add(Progress.Counter.TUPLES_TOTAL, env.engine().sizes().liveRows(table));
+                long rows = env.engine().sizes().liveRows(table);
+                second = second == null ? transactions.store().open() : second;
+                scans = new Scans(second, table, index, context.transaction(), rows);
+                scans.begin();
+                progress.add(
+                        Progress.Counter.TUPLES_TOTAL,
+                        scans.changed == null ? rows : scans.changed.count());
             }
             while (batch.size() < BATCH
                     && batchBytes < BATCH_BYTES
@@ -168,7 +177,8 @@ public final class IndexValidation implements AutoCloseable {
 
     @Override
     public void close() {
-        try (built) {
+        try (built;
+                var _ = second) {
             if (scans != null) {
                 scans.close();
             }
@@ -179,9 +189,13 @@ public final class IndexValidation implements AutoCloseable {
     /// one.
     private final class Scans {
 
-        private final ReadView now = transactions.store().open();
+        private final ReadView now;
         private final int storage;
         private final @Nullable EntryRecords records;
+
+        /// The only keys that need to be read; null if all are read.
+        private final @Nullable RangeChanges changed;
+
         private final ByteCursor oldRows;
         private final ByteCursor newRows;
         private final ByteCursor stored;
@@ -198,22 +212,37 @@ public final class IndexValidation implements AutoCloseable {
 
         private long knownBytes;
 
-        Scans(Relation table, Index index, byte[] descriptor) {
+        /// @param rows about how many rows the table has
+        Scans(ReadView now, Relation table, Index index, Transaction transaction, long rows) {
+            this.now = now;
             storage = table.storage();
-            oldRows = scan(built, storage);
-            newRows = scan(now, storage);
             records = index.hasRecords() ? new EntryRecords(index) : null;
+            var rowsFrom = TableLayout.prefix(storage);
+            var rowsTo = IndexKeys.endOfPrefix(rowsFrom);
             var prefix = TableLayout.prefix(index.storage());
             var from = records == null ? prefix : EntryRecords.endOfEntries(index);
-            stored = now.records(from, IndexKeys.endOfPrefix(prefix), false);
-            commitRevision = revision(Objects.requireNonNull(now.record(descriptor)));
+            var to = IndexKeys.endOfPrefix(prefix);
+            var descriptor = now.record(transaction.descriptorKey(table.oid()));
+            commitRevision = revision(Objects.requireNonNull(descriptor));
+            var wanted =
+                    List.of(
+                            new RangeChanges.Wanted(KeyRange.copyOf(rowsFrom, rowsTo), 0),
+                            new RangeChanges.Wanted(KeyRange.copyOf(from, to), commitRevision));
+            changed = RangeChanges.find(built.position(), now, wanted, rows, transaction);
+            oldRows = scan(built, rowsFrom, rowsTo);
+            newRows = scan(now, rowsFrom, rowsTo);
+            stored = scan(now, from, to);
+        }
+
+        void begin() {
             hasOld = oldRows.next();
             hasNew = newRows.next();
         }
 
-        private static ByteCursor scan(ReadView view, int number) {
-            var prefix = TableLayout.prefix(number);
-            return view.records(prefix, IndexKeys.endOfPrefix(prefix), false);
+        private ByteCursor scan(ReadView view, byte[] from, byte[] to) {
+            return changed == null
+                    ? view.records(from, to, false)
+                    : changed.records(view, from, to);
         }
 
         private static long revision(byte[] record) {
@@ -363,7 +392,7 @@ public final class IndexValidation implements AutoCloseable {
         }
 
         void close() {
-            try (now;
+            try (changed;
                     oldRows;
                     newRows) {
                 stored.close();

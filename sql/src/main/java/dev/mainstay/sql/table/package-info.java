@@ -26,7 +26,7 @@
 ///   [StorageTransfer].
 /// - For DDL: [TableRewrite], [StoredRewrite], [DdlScan], [RowLoader], [RowRekeying], [IndexBuild],
 ///   [ForeignKeyValidation].
-/// - For concurrent index builds: [InvalidIndex], [IndexValidation].
+/// - For concurrent index builds: [InvalidIndex], [IndexValidation], [RangeChanges].
 /// - For `amcheck`: [IndexCheck].
 /// - For ANALYZE: [RowSampler], [ExpressionSampler], [ModifiedRowCounts].
 /// - For materialized views: [RowDifferences]. For `ha.rewind_table`: [RowRewind].
