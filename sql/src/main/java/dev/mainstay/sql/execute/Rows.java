@@ -16,6 +16,11 @@ public interface Rows extends AutoCloseable {
     /// that locks rows may then ask for their locks together.
     default void expect(long count) {}
 
+    /// Tells the node, before its first row, that its owner accepts an `UnreadValue` in any column.
+    /// The owner must read such a column through an [Evaluator], and must not keep the reference
+    /// unless it is a copy, because a reference keeps the value that it has read.
+    default void allowUnread() {}
+
     /// Restarts with the current execution parameters, like PostgreSQL's `ExecReScan`. Results that
     /// depend on no changed parameter may be reused.
     void rewind();

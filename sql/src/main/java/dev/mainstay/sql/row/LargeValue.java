@@ -4,6 +4,8 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.type.StoredArray;
+import dev.mainstay.sql.type.UnreadValue;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
@@ -15,15 +17,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **A chunk never changes, and no id is used twice.** So any state of the store that has a chunk
 /// has the right one. Exactly one row refers to a value, and the row's lock protects the chunks.
-public final class LargeValue {
+public final class LargeValue extends UnreadValue {
 
     /// The keys of all chunks begin with this storage number, which no relation has.
     private static final int STORAGE = 1;
+
+    /// After so many slices, reading the value once is likely to be cheaper than further ones.
+    private static final int SLICES_MAX = 4;
 
     private final Reference reference;
     private final ValueFormat format;
     private final Chunks chunks;
     private @Nullable Object value;
+    private int slices;
 
     /// What a row stores in place of a large value. Part of the disk format.
     ///
@@ -92,40 +98,97 @@ public final class LargeValue {
         value = null;
     }
 
-    /// Returns the value, which is read at the first call. Fails with XX001 if a chunk is missing.
+    /// Fails with XX001 if a chunk is missing.
+    @Override
     public Object value() {
         var found = find();
         if (found == null) {
-            throw new SqlException(
-                    SqlState.DATA_CORRUPTED,
-                    "missing chunk for large value %d in storage %d"
-                            .formatted(reference.id, reference.storage));
+            throw missingChunk();
         }
         return found;
+    }
+
+    private SqlException missingChunk() {
+        return new SqlException(
+                SqlState.DATA_CORRUPTED,
+                "missing chunk for large value %d in storage %d"
+                        .formatted(reference.id, reference.storage));
     }
 
     /// Like [#value], but returns null if a chunk is missing.
     public @Nullable Object find() {
         if (value == null) {
             NodeHeap.OF_PROCESS.need(reference.length, format.copiesToRead());
-            var bytes = ByteBuffer.allocate(reference.length);
-            for (int i = 0; i < reference.count; i++) {
-                Interrupts.check();
-                var chunk = chunks.get(reference.key(i));
-                if (chunk == null) {
-                    return null;
-                }
-                bytes.put(chunk);
-            }
-            assert !bytes.hasRemaining() : reference;
-            value = format.readOwned(bytes.array());
+            var bytes = bytes(0, reference.length);
+            value = bytes == null ? null : format.readOwned(bytes);
         }
         return value;
     }
 
-    /// Returns the value of a decoded column, whether or not it lies outside its row.
-    public static @Nullable Object resolve(@Nullable Object column) {
-        return column instanceof LargeValue large ? large.value() : column;
+    @Override
+    public Object read() {
+        return value == null ? copy().value() : value;
+    }
+
+    @Override
+    public LargeValue copy() {
+        return new LargeValue(reference, format, chunks);
+    }
+
+    @Override
+    public int octetLength() {
+        return format.isOctets() ? reference.length : -1;
+    }
+
+    @Override
+    public boolean prefersSlices() {
+        return value == null && slices < SLICES_MAX;
+    }
+
+    @Override
+    public byte[] slice(int from, int to) {
+        slices++;
+        NodeHeap.OF_PROCESS.need(to - from);
+        var bytes = from == to ? new byte[0] : bytes(from, to);
+        if (bytes == null) {
+            throw missingChunk();
+        }
+        return bytes;
+    }
+
+    @Override
+    public @Nullable StoredArray array(int bytesMax) {
+        var element = format.elementType();
+        return element == null || !prefersSlices()
+                ? null
+                : new StoredArray(element, slice(0, Math.min(bytesMax, reference.length)));
+    }
+
+    /// Reads a range of the stored bytes, or returns null if a chunk is missing.
+    private byte @Nullable [] bytes(int from, int to) {
+        var bytes = new byte[to - from];
+        // All chunks but the last have the size of the first, which no reference records.
+        int number = 0;
+        for (int start = 0; start < to; ) {
+            Interrupts.check();
+            var chunk = chunks.get(reference.key(number));
+            if (chunk == null) {
+                return null;
+            }
+            int size = chunk.remaining();
+            if (start + size <= from) {
+                assert number == 0 : reference;
+                number = from / size;
+                start = number * size;
+                continue;
+            }
+            int first = Math.max(from, start);
+            int length = Math.min(to, start + size) - first;
+            chunk.get(chunk.position() + first - start, bytes, first - from, length);
+            number++;
+            start += size;
+        }
+        return bytes;
     }
 
     /// Returns a row in which the wanted columns have their values: a copy, if one of them is

@@ -3,6 +3,7 @@ package dev.mainstay.sql.row;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Nesting;
@@ -17,6 +18,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Encodes the values of one type within a row, with a fixed or a variable size. Part of the disk
 /// format: a type's encodings never change.
@@ -47,6 +49,16 @@ abstract class ValueFormat {
     /// Returns how many times its size a value takes in memory during [#readOwned].
     int copiesToRead() {
         return 2;
+    }
+
+    /// Returns whether the encoding is a `bytea`'s own bytes, or the UTF-8 of a text.
+    boolean isOctets() {
+        return false;
+    }
+
+    /// Returns the type of the elements if the values are arrays, or else null.
+    @Nullable PgType elementType() {
+        return null;
     }
 
     /// Encodes a value of a variable-size type.
@@ -316,6 +328,10 @@ abstract class ValueFormat {
     }
 
     private static final class Text extends Varying {
+        @Override
+        boolean isOctets() {
+            return true;
+        }
 
         @Override
         byte[] bytes(Object value) {
@@ -333,6 +349,10 @@ abstract class ValueFormat {
     }
 
     private static final class Raw extends Varying {
+        @Override
+        boolean isOctets() {
+            return true;
+        }
 
         @Override
         byte[] bytes(Object value) {
@@ -363,6 +383,11 @@ abstract class ValueFormat {
 
         private Wire(PgType type) {
             this.type = type;
+        }
+
+        @Override
+        @Nullable PgType elementType() {
+            return type.codec() instanceof ArrayCodec array ? array.element() : null;
         }
 
         @Override

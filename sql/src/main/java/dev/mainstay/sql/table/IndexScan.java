@@ -68,7 +68,7 @@ final class IndexScan implements Rows {
         keys = layout.keys(plan.index().oid());
 
         mayBeStale = keys.index().mayHaveStaleEntries();
-        shape = new ScanProjection(source, plan.columns(), plan.filter());
+        shape = new ScanProjection(source, plan.columns());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
         seeks = new IndexSeeks(plan, keys, execution);
         var use = plan.entries();
@@ -239,6 +239,11 @@ final class IndexScan implements Rows {
                         ? IndexKeys.endOfPrefix(prefix)
                         : new KeyBuilder().raw(prefix).raw(range.end()).toByteArray();
         return new Span(begin, end);
+    }
+
+    @Override
+    public void allowUnread() {
+        shape.allowUnread();
     }
 
     @Override

@@ -245,8 +245,7 @@ final class RowLock implements AutoCloseable {
             var shape =
                     new ScanProjection(
                             ScanSource.ofPresent(layout, transaction),
-                            columns.inChild(table.attributes()),
-                            null);
+                            columns.inChild(table.attributes()));
             @Nullable Object[] values =
                     shape.complete(shape.of(key, Objects.requireNonNull(newest)));
             for (int i = 0; i < values.length; i++) {

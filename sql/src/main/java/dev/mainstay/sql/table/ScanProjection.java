@@ -3,7 +3,6 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.TidLookup;
-import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.RowCodec;
@@ -43,15 +42,13 @@ final class ScanProjection {
     private final @Nullable Object[] output;
 
     private final LargeValue.Chunks chunks;
-    private final IntPredicate isFiltered;
+    private boolean allowsUnread;
 
     /// Of the row that was decoded last.
     private boolean hasLargeValues;
 
-    /// @param filter the condition that the scan tests before it calls [#complete], or null
-    ScanProjection(ScanSource source, int[] columns, @Nullable Expr filter) {
+    ScanProjection(ScanSource source, int[] columns) {
         chunks = source.chunks();
-        isFiltered = column -> filter != null && LargeValues.uses(filter, 0, column);
         layout = source.layout();
         boolean hasSystemColumn = false;
         for (int column : columns) {
@@ -69,7 +66,7 @@ final class ScanProjection {
     }
 
     /// Decodes the cursor's row. The returned array is reused for the next row. Large values are
-    /// read only if the filter needs them.
+    /// not read yet.
     @Nullable Object[] of(KeyCursor row) {
         return readsOnlyColumns
                 ? of(NO_KEY, row.sharedBytes(), row.sharedOffset(), 0)
@@ -96,21 +93,20 @@ final class ScanProjection {
             }
         }
         hasLargeValues = codec.hasLargeValues(value, offset);
-        return hasLargeValues ? resolve(output, isFiltered) : output;
+        return output;
     }
 
-    /// Reads the remaining large values of the last row, which has passed the filter.
+    /// See `Rows.allowUnread`.
+    void allowUnread() {
+        allowsUnread = true;
+    }
+
+    /// Reads the large values of the last row, which has passed the filter, unless references are
+    /// allowed. They go into the reused array, so that the next row frees them before it reads its
+    /// own.
     @Nullable Object[] complete(@Nullable Object[] row) {
-        return hasLargeValues ? resolve(row, _ -> true) : row;
-    }
-
-    /// Reads large values into the reused array, so that the next row frees them before it reads
-    /// its own.
-    private static @Nullable Object[] resolve(@Nullable Object[] row, IntPredicate isWanted) {
-        for (int i = 0; i < row.length; i++) {
-            if (row[i] instanceof LargeValue large && isWanted.test(i)) {
-                row[i] = large.value();
-            }
+        for (int i = 0; hasLargeValues && !allowsUnread && i < row.length; i++) {
+            row[i] = LargeValue.resolve(row[i]);
         }
         return row;
     }

@@ -33,7 +33,7 @@ final class TableScan implements Rows {
         actual = execution.statistics(plan);
         this.source = source;
 
-        shape = new ScanProjection(source, plan.columns(), plan.filter());
+        shape = new ScanProjection(source, plan.columns());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
     }
 
@@ -55,6 +55,11 @@ final class TableScan implements Rows {
             }
         }
         return null;
+    }
+
+    @Override
+    public void allowUnread() {
+        shape.allowUnread();
     }
 
     @Override

@@ -33,7 +33,7 @@ final class TidScan implements Rows {
         actual = execution.statistics(plan);
         this.source = source;
         prefix = source.layout().rowPrefix();
-        shape = new ScanProjection(source, plan.columns(), plan.filter());
+        shape = new ScanProjection(source, plan.columns());
         sought = Evaluators.compile(plan.keys().getFirst().expressions().getFirst(), execution);
         filter = Evaluators.condition(plan.filter(), execution);
     }
@@ -82,6 +82,11 @@ final class TidScan implements Rows {
     private boolean isOfTable(byte[] key) {
         return key.length >= prefix.length
                 && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    @Override
+    public void allowUnread() {
+        shape.allowUnread();
     }
 
     @Override

@@ -56,7 +56,7 @@ final class TokenScan implements Rows {
         actual = execution.statistics(plan);
         this.counts = counts;
         tokens = Objects.requireNonNull(source.layout().keys(plan.index().oid()).tokens());
-        shape = new ScanProjection(source, plan.columns(), plan.filter());
+        shape = new ScanProjection(source, plan.columns());
         sought = new @Nullable Object[plan.keys().size()];
         var known = new HashMap<Expr, Evaluator>();
         for (var key : plan.keys()) {
@@ -161,6 +161,11 @@ final class TokenScan implements Rows {
 
     static ToDoubleFunction<String> settings(Execution execution) {
         return name -> Double.parseDouble(String.valueOf(execution.env().setting(name)));
+    }
+
+    @Override
+    public void allowUnread() {
+        shape.allowUnread();
     }
 
     @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The codec for arrays of one element type.
 public record ArrayCodec(PgType element) implements Codec {
 
-    private static final int MAX_DIMENSIONS = 6;
+    static final int MAX_DIMENSIONS = 6;
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
@@ -56,8 +56,13 @@ public record ArrayCodec(PgType element) implements Codec {
     }
 
     @Override
+    public Object load(byte[] row, int from, int to) {
+        return read(ByteBuffer.wrap(row, from, to - from), -1, BinaryInput.Reader.STORED);
+    }
+
+    @Override
     public Object load(byte[] stored) {
-        return read(ByteBuffer.wrap(stored), -1, BinaryInput.Reader.STORED);
+        return load(stored, 0, stored.length);
     }
 
     private PgArray read(ByteBuffer in, int typmod, BinaryInput.Reader reader) {

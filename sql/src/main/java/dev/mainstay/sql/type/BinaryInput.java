@@ -63,6 +63,11 @@ public final class BinaryInput {
         if (length < 0 || length > in.remaining()) {
             throw StatementErrors.messageTooShort();
         }
+        if (reader.equals(Reader.STORED)) {
+            int from = in.arrayOffset() + in.position();
+            in.position(in.position() + length);
+            return type.codec().load(in.array(), from, from + length);
+        }
         var bytes = new byte[length];
         in.get(bytes);
         return reader.read(type.codec(), bytes, typmod);

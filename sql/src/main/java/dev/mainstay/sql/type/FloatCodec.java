@@ -21,6 +21,11 @@ final class FloatCodec implements Codec {
     }
 
     @Override
+    public Object load(byte[] row, int from, int to) {
+        return ByteBuffer.wrap(row).getDouble(from);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         return ByteBuffer.allocate(8).putDouble((double) value).array();
     }
@@ -59,6 +64,11 @@ final class FloatCodec implements Codec {
         @Override
         public Object decode(byte[] binary, int typmod) {
             return BinaryInput.fixed(binary, 4).getFloat();
+        }
+
+        @Override
+        public Object load(byte[] row, int from, int to) {
+            return ByteBuffer.wrap(row).getFloat(from);
         }
 
         @Override

@@ -61,6 +61,27 @@ final class HstoreCodec implements Codec {
         return pairs.build();
     }
 
+    /// Stored pairs are valid and sorted.
+    @Override
+    public Object load(byte[] stored) {
+        var in = ByteBuffer.wrap(stored);
+        var keys = new String[in.getInt()];
+        @Nullable String[] values = new @Nullable String[keys.length];
+        for (int i = 0; i < keys.length; i++) {
+            Interrupts.check();
+            keys[i] = storedText(in, in.getInt());
+            int length = in.getInt();
+            values[i] = length < 0 ? null : storedText(in, length);
+        }
+        return new Hstore(keys, values);
+    }
+
+    private static String storedText(ByteBuffer in, int length) {
+        int from = in.arrayOffset() + in.position();
+        in.position(in.position() + length);
+        return CheckedText.decode(in.array(), from, length, StandardCharsets.UTF_8);
+    }
+
     private static int number(ByteBuffer in) {
         if (in.remaining() < Integer.BYTES) {
             throw StatementErrors.messageTooShort();

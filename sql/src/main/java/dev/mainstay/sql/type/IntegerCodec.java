@@ -72,6 +72,15 @@ final class IntegerCodec implements Codec {
     }
 
     @Override
+    public Object load(byte[] row, int from, int to) {
+        long value = row[from];
+        for (int at = from + 1; at < to; at++) {
+            value = value << 8 | (row[at] & 0xFF);
+        }
+        return box(value);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         long number = ((Number) value).longValue();
         var binary = new byte[size];

@@ -51,6 +51,11 @@ public class TextCodec implements Codec {
     }
 
     @Override
+    public Object load(byte[] row, int from, int to) {
+        return CheckedText.decode(row, from, to - from, StandardCharsets.UTF_8);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         return CheckedText.encode((String) value, StandardCharsets.UTF_8);
     }

@@ -130,6 +130,21 @@ public final class TsVector {
         return isSorted ? vector : vector.toBuilder().build();
     }
 
+    /// Like [#decode], for a stored vector, which is valid and sorted.
+    public static TsVector load(byte[] stored) {
+        int count = ByteBuffer.wrap(stored).getInt();
+        var vector = new TsVector(stored, new int[count], new int[count]);
+        for (int i = 0, at = 4; i < count; i++) {
+            vector.starts[i] = at;
+            while (stored[at] != 0) {
+                at++;
+            }
+            vector.ends[i] = at;
+            at += 3 + 2 * vector.int2(at + 1);
+        }
+        return vector;
+    }
+
     /// Notes where an entry lies, checks the entry, and returns the offset after it.
     private int readEntry(int index, int start) {
         int end = start;

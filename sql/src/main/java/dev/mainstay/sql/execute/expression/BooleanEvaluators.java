@@ -87,7 +87,8 @@ final class BooleanEvaluators {
         if (test.isRow()) {
             return (left, right) -> isRowNull(argument.value(left, right), isNot);
         }
-        return (left, right) -> (argument.value(left, right) == null) != isNot;
+        var unread = Evaluators.unread(argument);
+        return (left, right) -> (unread.value(left, right) == null) != isNot;
     }
 
     /// A row is null if all its fields are, and not null if none is: it may be neither.

@@ -84,6 +84,18 @@ final class CallEvaluators {
             CallSite call,
             Evaluator[] arguments,
             ExpressionCompiler compiler) {
+        var usual = withWholeValues(procedure, call, arguments, compiler);
+        return call.collator().isDeterministic()
+                ? PartialReads.of(
+                        procedure.source(), arguments, usual, own -> general(procedure, call, own))
+                : usual;
+    }
+
+    private static Evaluator withWholeValues(
+            Procedure procedure,
+            CallSite call,
+            Evaluator[] arguments,
+            ExpressionCompiler compiler) {
         if (arguments.length == 2 && call.collator().isC()) {
             var fast = FastOperators.of(procedure.source(), arguments[0], arguments[1]);
             if (fast != null) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.type.UnreadValue;
 import org.jspecify.annotations.Nullable;
 
 /// A column of the left or only input.
@@ -8,6 +9,6 @@ record ColumnEvaluator(int column) implements Evaluator {
 
     @Override
     public @Nullable Object value(@Nullable Object[] left, @Nullable Object[] right) {
-        return left[column];
+        return UnreadValue.resolve(left[column]);
     }
 }

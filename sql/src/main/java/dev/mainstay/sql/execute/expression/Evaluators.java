@@ -21,6 +21,14 @@ public final class Evaluators {
         return new ExpressionCompiler(execution).compile(expression);
     }
 
+    /// Returns an evaluator whose result may be an `UnreadValue`, for a caller that only hands the
+    /// result on or tests it for NULL.
+    public static Evaluator unread(Evaluator compiled) {
+        return compiled instanceof ColumnEvaluator(int column)
+                ? (left, _) -> left[column]
+                : compiled;
+    }
+
     /// Compiles an optional condition; a missing one is true.
     public static Evaluator condition(@Nullable Expr expression, Execution execution) {
         return expression == null ? TRUE : compile(expression, execution);

@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.UnreadValue;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,9 @@ final class ExpressionCompiler {
 
     private static Evaluator slot(Expr.Slot slot) {
         int column = slot.column();
-        return slot.input() == 0 ? new ColumnEvaluator(column) : (_, right) -> right[column];
+        return slot.input() == 0
+                ? new ColumnEvaluator(column)
+                : (_, right) -> UnreadValue.resolve(right[column]);
     }
 
     private Evaluator parameter(Expr.Param parameter) {

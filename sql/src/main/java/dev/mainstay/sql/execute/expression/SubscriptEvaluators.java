@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.UnreadValue;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,12 +69,21 @@ final class SubscriptEvaluators {
     }
 
     private static Evaluator element(Evaluator container, @Nullable Evaluator[] upper) {
+        var unread = Evaluators.unread(container);
         return (left, right) -> {
-            if (!(container.value(left, right) instanceof PgArray array)) {
+            var array = unread.value(left, right);
+            var places = array == null ? null : places(upper, left, right);
+            if (places == null) {
                 return null;
             }
-            var places = places(upper, left, right);
-            return places == null ? null : ArrayAccess.element(array, places);
+            var stored = array instanceof UnreadValue large ? large.array(Integer.MAX_VALUE) : null;
+            if (stored != null) {
+                int offset = ArrayAccess.offset(stored.bounds(), places);
+                return offset < 0 ? null : stored.element(offset);
+            }
+            return UnreadValue.resolve(array) instanceof PgArray whole
+                    ? ArrayAccess.element(whole, places)
+                    : null;
         };
     }
 

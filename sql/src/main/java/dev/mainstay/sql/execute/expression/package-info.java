@@ -4,7 +4,7 @@
 /// - Leaves: [ColumnEvaluator], [ConstantEvaluator], [LazyConstant], [FoldedCall], [TypeDependent],
 ///   [CurrentTypes], [PlaceholderEvaluator], [SqlValueEvaluators].
 /// - Calls: [CallEvaluators], [SetEvaluator], [FastOperators], [ComparisonEvaluators],
-///   [IntegerArithmetic].
+///   [IntegerArithmetic], [PartialReads].
 /// - Logic: [BooleanEvaluators], [ConditionalEvaluators].
 /// - Conversions: [ConversionEvaluators], [DomainCheck], [DomainGuard].
 /// - Arrays, rows and jsonb: [ArrayAndRowEvaluators], [ArrayComparison], [SubscriptEvaluators],

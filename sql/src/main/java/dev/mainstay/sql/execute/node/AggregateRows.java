@@ -101,9 +101,11 @@ final class AggregateRows implements Rows {
     static Rows open(
             Plan.Aggregate plan, boolean isPartial, Supplier<Rows> input, Execution execution) {
         var shape = new GroupShape(plan, isPartial, execution);
+        var rows = input.get();
+        rows.allowUnread();
         return plan.isSorted() || plan.keys().isEmpty()
-                ? new AggregateRows(plan, shape, input.get(), execution)
-                : new HashAggregateRows(plan, shape, input.get(), execution);
+                ? new AggregateRows(plan, shape, rows, execution)
+                : new HashAggregateRows(plan, shape, rows, execution);
     }
 
     @Override

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// One compiled aggregate call. It creates each group's state and feeds it the group's rows.
 final class AggregateStep {
 
+    /// The oid of `count("any")`.
+    private static final int COUNT_VALUES = 2147;
+
     private final Execution execution;
     private final Aggregate aggregate;
     private final CallSite call;
@@ -59,6 +62,9 @@ final class AggregateStep {
         var all = new ArrayList<>(call.arguments());
         call.order().forEach(key -> all.add(key.expression()));
         values = Evaluators.compile(all, execution);
+        if (function == COUNT_VALUES && !isDistinct && call.order().isEmpty()) {
+            values[0] = Evaluators.unread(values[0]);
+        }
         row = new @Nullable Object[values.length];
         equalTypes =
                 isDistinct

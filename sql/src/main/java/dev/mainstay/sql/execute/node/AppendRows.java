@@ -27,6 +27,11 @@ final class AppendRows implements Rows {
     }
 
     @Override
+    public void allowUnread() {
+        inputs.forEach(Rows::allowUnread);
+    }
+
+    @Override
     public void rewind() {
         inputs.forEach(Rows::rewind);
         at = 0;

@@ -30,6 +30,8 @@ final class ChildRows implements Rows {
     /// The partitions of every run; null if each run chooses.
     private final @Nullable BitSet fixedChoice;
 
+    private boolean allowsUnread;
+
     ChildRows(Plan.Children plan, Execution execution) {
         this.plan = plan;
         this.execution = execution;
@@ -54,6 +56,9 @@ final class ChildRows implements Rows {
         public @Nullable Object @Nullable [] next() {
             if (source == null) {
                 source = execution.open(step);
+                if (allowsUnread) {
+                    source.allowUnread();
+                }
             } else if (isStale) {
                 source.rewind();
             }
@@ -105,6 +110,12 @@ final class ChildRows implements Rows {
     private @Nullable Object value(Expr expression) {
         return values.computeIfAbsent(expression, _ -> Evaluators.compile(expression, execution))
                 .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+    }
+
+    @Override
+    public void allowUnread() {
+        // Merging compares the columns themselves.
+        allowsUnread = plan.keys().isEmpty();
     }
 
     @Override

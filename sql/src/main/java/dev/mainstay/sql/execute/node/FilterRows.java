@@ -38,6 +38,11 @@ final class FilterRows implements Rows {
     }
 
     @Override
+    public void allowUnread() {
+        input.allowUnread();
+    }
+
+    @Override
     public void rewind() {
         input.rewind();
     }

@@ -155,6 +155,12 @@ final class HashJoinRows implements Rows {
     }
 
     @Override
+    public void allowUnread() {
+        // The hash table keeps the right rows, and other threads may share it.
+        left.allowUnread();
+    }
+
+    @Override
     public void rewind() {
         if (!hasBegun) {
             return;

@@ -8,6 +8,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.type.UnreadValue;
 import org.jspecify.annotations.Nullable;
 
 /// Applies OFFSET and LIMIT, and WITH TIES if requested.
@@ -18,6 +19,7 @@ final class LimitRows implements Rows {
     private final Evaluator offset;
     private final Evaluator limit;
     private final @Nullable RowOrder ties;
+    private boolean allowsUnread;
     private boolean hasBegun;
     private long left;
 
@@ -32,6 +34,10 @@ final class LimitRows implements Rows {
         offset = Evaluators.condition(plan.offset(), execution);
         limit = Evaluators.condition(plan.limit(), execution);
         ties = plan.ties().isEmpty() ? null : SortRows.order(plan.ties(), execution);
+        if (ties == null) {
+            // The large values of the rows before the offset are never read.
+            input.allowUnread();
+        }
     }
 
     @Override
@@ -47,7 +53,7 @@ final class LimitRows implements Rows {
         if (--left == 0 && ties != null && row != null) {
             last = row.clone();
         }
-        return row;
+        return row == null || allowsUnread ? row : UnreadValue.readAll(row);
     }
 
     private void begin() {
@@ -92,6 +98,11 @@ final class LimitRows implements Rows {
         if (hasBegun) {
             input.expect(Math.min(count, left));
         }
+    }
+
+    @Override
+    public void allowUnread() {
+        allowsUnread = true;
     }
 
     @Override

@@ -43,6 +43,11 @@ final class MeasuredRows implements Rows {
     }
 
     @Override
+    public void allowUnread() {
+        rows.allowUnread();
+    }
+
+    @Override
     public void rewind() {
         hasBegun = false;
         rows.rewind();

@@ -115,6 +115,12 @@ final class NestedLoopRows implements Rows {
     }
 
     @Override
+    public void allowUnread() {
+        left.allowUnread();
+        right.allowUnread();
+    }
+
+    @Override
     public void rewind() {
         row = null;
         left.rewind();

@@ -16,6 +16,7 @@ final class ProjectRows implements Rows {
 
     ProjectRows(Plan.Project project, Execution execution) {
         input = execution.open(project.input());
+        input.allowUnread();
         expressions = Evaluators.compile(project.expressions(), execution);
         output = new @Nullable Object[expressions.length];
     }
@@ -37,6 +38,13 @@ final class ProjectRows implements Rows {
     @Override
     public void expect(long count) {
         input.expect(count);
+    }
+
+    @Override
+    public void allowUnread() {
+        for (int i = 0; i < expressions.length; i++) {
+            expressions[i] = Evaluators.unread(expressions[i]);
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.execute.store.RowSorter;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.UnreadValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ final class SortRows implements Rows {
     private final @Nullable StepStatistics actual;
     private @Nullable RowSorter sorted;
     private @Nullable PlanDependencies dependencies;
+    private boolean allowsUnread;
+
+    /// Whether any sorted row has had an [UnreadValue].
+    private boolean hasUnread;
+
     private boolean isStale;
     private long clock;
 
@@ -34,6 +40,7 @@ final class SortRows implements Rows {
         this.sort = sort;
         this.execution = execution;
         this.input = input;
+        input.allowUnread();
         order = order(sort.keys(), execution);
         top = Evaluators.condition(sort.top(), execution);
         actual = execution.statistics(sort);
@@ -58,7 +65,32 @@ final class SortRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        return (sorted == null ? sort() : sorted).next();
+        var row = (sorted == null ? sort() : sorted).next();
+        if (row == null || !hasUnread) {
+            return row;
+        }
+        return allowsUnread ? withOwnReferences(row) : UnreadValue.readAll(row);
+    }
+
+    /// Reads the large values of the sort keys, and copies the references to the others. The sorted
+    /// rows then take no memory for those values, and the rows that a limit drops never read them.
+    private @Nullable Object[] withOwnReferences(@Nullable Object[] row) {
+        @Nullable Object[] own = row;
+        boolean isCopy = false;
+        for (int i = 0; i < row.length; i++) {
+            if (row[i] instanceof UnreadValue unread) {
+                own = isCopy ? own : row.clone();
+                isCopy = true;
+                hasUnread = true;
+                own[i] = isKey(i) ? unread.value() : unread.copy();
+            }
+        }
+        return own;
+    }
+
+    private boolean isKey(int column) {
+        return sort.keys().stream()
+                .anyMatch(key -> ((Expr.Slot) key.expression()).column() == column);
     }
 
     private RowSorter sort() {
@@ -77,7 +109,7 @@ final class SortRows implements Rows {
         // Set at once, so that the file is closed if the sort fails.
         sorted = sorter;
         for (var row = input.next(); row != null; row = input.next()) {
-            sorter.add(row);
+            sorter.add(withOwnReferences(row));
         }
         sorter.sort();
         if (actual != null) {
@@ -93,6 +125,11 @@ final class SortRows implements Rows {
             return "external merge";
         }
         return wanted >= 0 ? "top-N heapsort" : "quicksort";
+    }
+
+    @Override
+    public void allowUnread() {
+        allowsUnread = true;
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.type.TimeTz;
+import dev.mainstay.sql.type.UnreadValue;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,7 @@ final class SpillWriter {
 
     private void composed(Object value) {
         switch (value) {
+            case UnreadValue unread -> value(unread.read());
             case UUID id -> {
                 fixed(SpillTag.UUID, id.getMostSignificantBits());
                 fixed(id.getLeastSignificantBits());

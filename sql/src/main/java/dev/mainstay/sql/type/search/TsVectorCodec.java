@@ -72,6 +72,11 @@ public final class TsVectorCodec implements Codec {
     }
 
     @Override
+    public Object load(byte[] stored) {
+        return TsVector.load(stored);
+    }
+
+    @Override
     public byte[] encode(Object value) {
         return ((TsVector) value).bytes();
     }
