@@ -20,8 +20,14 @@ final class MessageLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(MessageLoop.class);
 
-    /// How long a silent client keeps its thread, unless the port has many threads.
+    /// How long a silent client keeps its thread.
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// While more connections have a thread, a client whose last pause was long does not linger.
+    private static final int THREADS_FEW = 128;
+
+    /// While more connections have a thread, all clients linger only briefly.
+    private static final int THREADS_MANY = 1_200;
 
     private static final long SHORT_LINGER_NANOS =
             TimeUnit.MILLISECONDS.toNanos(TcpTransport.LINGER_MILLIS);
@@ -46,8 +52,7 @@ final class MessageLoop {
 
     private long waitBeganNanos;
 
-    /// Whether the last wait outlasted its thread by far. The next one is then likely to be long
-    /// too.
+    /// Whether lingering did not pay in the last wait, and so is unlikely to pay in the next.
     private boolean wasLongWait = true;
 
     private boolean isResumed;
@@ -127,21 +132,25 @@ final class MessageLoop {
             waitBeganNanos = System.nanoTime();
         }
         int millis = TcpTransport.LINGER_MILLIS;
-        if (wasLongWait && !isResumed && port.hasManyThreads()) {
+        if (wasLongWait && !isResumed && port.threads() > THREADS_FEW) {
             millis = 1;
         }
         while (!in.awaitInput(timeoutMillis(millis))) {
             if (isIdleTimeoutOver()) {
                 throw new SocketTimeoutException();
             }
-            if (waitedNanos() >= LINGER_NANOS || port.hasManyThreads()) {
+            if (millis == 1 || waitedNanos() >= lingerNanos()) {
                 return false;
             }
         }
-        wasLongWait = isResumed && waitedNanos() >= SHORT_LINGER_NANOS;
+        wasLongWait = isResumed && waitedNanos() >= lingerNanos();
         isWaiting = false;
         isResumed = false;
         return true;
+    }
+
+    private long lingerNanos() {
+        return port.threads() > THREADS_MANY ? SHORT_LINGER_NANOS : LINGER_NANOS;
     }
 
     private long waitedNanos() {

@@ -46,9 +46,6 @@ public final class PgPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PgPort.class);
     private static final int BACKLOG = 4096;
 
-    /// While more connections have a thread, silent clients lose theirs sooner.
-    private static final int MANY_THREADS = 128;
-
     /// See [PendingConnections].
     private static final int PENDING_MAX = 500;
 
@@ -269,10 +266,6 @@ public final class PgPort implements AutoCloseable {
 
     void detach(PgConnection connection) {
         attached.remove(connection);
-    }
-
-    boolean hasManyThreads() {
-        return attached.size() > MANY_THREADS;
     }
 
     /// Returns how many connections have a thread.

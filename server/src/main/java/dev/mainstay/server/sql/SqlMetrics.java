@@ -39,6 +39,10 @@ record SqlMetrics(
                     "state",
                     state);
         }
+        metrics.gauge(
+                "sql_sessions_queued",
+                "Sessions that wait for a processor.",
+                sessions.admission()::waiting);
         metrics.gauge("sql_sessions_limit", "The most sessions that may be open.", sessions::limit);
         metrics.gauge(
                 "sql_oldest_transaction_seconds",

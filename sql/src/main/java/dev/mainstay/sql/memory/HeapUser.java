@@ -43,9 +43,6 @@ public final class HeapUser {
     private volatile long allocatedAtBegin;
     private volatile boolean isTerminated;
 
-    /// Whether a statement was refused since the heap last had room. Written by [HeapUsers].
-    volatile boolean wasRefused;
-
     /// The thread's count of allocated bytes when it last waited for room.
     private long allocatedAtRequest;
 
@@ -153,6 +150,10 @@ public final class HeapUser {
         return state == State.IDLE
                 ? 0
                 : Math.max(0, THREADS.getThreadAllocatedBytes(thread) - allocatedAtBegin);
+    }
+
+    boolean isIdle() {
+        return state == State.IDLE;
     }
 
     boolean isCaller() {

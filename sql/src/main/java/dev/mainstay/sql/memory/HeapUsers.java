@@ -22,10 +22,17 @@ final class HeapUsers {
     /// A session with too many objects to measure is assumed to hold 1/n of the heap.
     private static final int UNMEASURED_PART = 4;
 
+    /// Small sessions are evicted only if together they hold 1/n of the heap.
+    private static final int CROWD_PART = 3;
+
     /// This much of a statement's allocations is assumed to be garbage.
     private static final long SMALL_STATEMENT_BYTES = 4 << 20;
 
     private final Set<HeapUser> users = ConcurrentHashMap.newKeySet();
+
+    /// The users whose statement was refused since the heap last had room.
+    private final Set<HeapUser> refused = ConcurrentHashMap.newKeySet();
+
     private final long max;
     private final List<HeapUser> victims = new ArrayList<>();
     private Deadline evictionDeadline = Deadline.now();
@@ -43,6 +50,7 @@ final class HeapUsers {
 
     void remove(HeapUser user) {
         users.remove(user);
+        refused.remove(user);
     }
 
     /// Returns the session that the calling thread works for, or null.
@@ -56,12 +64,12 @@ final class HeapUsers {
 
     /// Only the innermost user of a thread notices that it is stopped.
     private boolean isInnermost(HeapUser user) {
-        return users.stream().noneMatch(user::encloses);
+        return user.isIdle() || users.stream().noneMatch(user::encloses);
     }
 
     /// Forgets earlier refusals, because the heap has room again.
     void clearRefusals() {
-        users.forEach(user -> user.wasRefused = false);
+        refused.clear();
     }
 
     /// Whether a victim still has time to free its memory and has not done so.
@@ -79,10 +87,17 @@ final class HeapUsers {
     /// @param request the bytes that the caller asks for
     /// @param isOverLimit whether sessions already exceed their share of the heap
     boolean evict(long wanted, long used, long request, boolean isOverLimit) {
+        var holdings = holdings(used, request);
+        // Thousands of small sessions can fill the heap together.
+        long small =
+                holdings.stream()
+                        .mapToLong(Holding::bytes)
+                        .filter(bytes -> bytes < NodeHeap.LARGE)
+                        .sum();
+        long least = isOverLimit && small > max / CROWD_PART ? 0 : NodeHeap.LARGE;
         long freed = 0;
-
-        for (var holding : holdings(used, request)) {
-            if (freed >= wanted || holding.bytes < NodeHeap.LARGE) {
+        for (var holding : holdings) {
+            if (freed >= wanted || holding.bytes < least) {
                 break;
             }
             var user = holding.user;
@@ -92,10 +107,10 @@ final class HeapUsers {
             freed += holding.bytes;
 
             // If ending its statement did not help, the session itself holds the memory.
-            if ((user.wasRefused && isOverLimit) || !user.stop()) {
+            if ((refused.contains(user) && isOverLimit) || !user.stop()) {
                 user.terminate();
             }
-            user.wasRefused = true;
+            refused.add(user);
             victims.add(user);
         }
         evictionDeadline = Deadline.in(EVICTION_TIMEOUT);

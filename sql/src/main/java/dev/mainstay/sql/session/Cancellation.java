@@ -3,6 +3,8 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.session.admission.Admission;
+import dev.mainstay.sql.session.admission.AdmissionControl;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +18,16 @@ public final class Cancellation {
     /// Wakes the session's thread from a lock wait.
     private final Runnable wake;
 
+    final Admission admission;
+
     private volatile boolean isRunning;
     private volatile long begunNanos;
     private volatile boolean isWriting;
     private volatile @Nullable String reason;
 
-    Cancellation(Runnable wake) {
+    Cancellation(Runnable wake, AdmissionControl control) {
         this.wake = wake;
+        this.admission = new Admission(control, this::checkInterrupts);
     }
 
     synchronized void begin() {
@@ -69,8 +74,14 @@ public final class Cancellation {
         wake.run();
     }
 
-    /// Throws if the statement is cancelled or otherwise interrupted.
+    /// Throws if the statement is cancelled or otherwise interrupted. On an overloaded node, may
+    /// first let other sessions run.
     public void check() {
+        admission.check();
+        checkInterrupts();
+    }
+
+    private void checkInterrupts() {
         checkReason();
         Interrupts.check();
     }

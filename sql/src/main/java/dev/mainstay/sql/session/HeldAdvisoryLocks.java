@@ -63,7 +63,7 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
             ofTransaction.add(lock);
         } else {
             count(lock, 1);
-            hasSessionLocks = true;
+            setHasSessionLocks(true);
         }
         return true;
     }
@@ -114,7 +114,7 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
 
     /// Releases the candidates that neither the session nor the transaction still holds.
     private void release(Collection<Lock> candidates) {
-        hasSessionLocks = !ofSession.isEmpty();
+        setHasSessionLocks(!ofSession.isEmpty());
         var kept = new HashMap<Name, Kept>();
         for (var lock : candidates) {
             if (!isWanted(lock.name, lock.isShared)) {
@@ -123,6 +123,15 @@ public final class HeldAdvisoryLocks implements AdvisoryLocks {
             }
         }
         locks.keep(kept);
+    }
+
+    private void setHasSessionLocks(boolean has) {
+        if (has && !hasSessionLocks) {
+            context.node.withSessionLocks.add(context.processId);
+        } else if (!has && hasSessionLocks) {
+            context.node.withSessionLocks.remove(context.processId);
+        }
+        hasSessionLocks = has;
     }
 
     private boolean isWanted(Name name, boolean isShared) {

@@ -94,9 +94,24 @@ public final class InterruptScope implements HeapUser.Owner {
         }
     }
 
-    /// Starts `statement_timeout`, and begins to accept cancel requests.
+    /// Starts `statement_timeout`, begins to accept cancel requests, and waits for admission.
     @Nullable Future<?> startTimeout() {
         context.cancellation.begin();
+        var timeout = scheduleTimeout();
+        var state = context.block.state();
+        try {
+            // A failed block can only be rolled back, which must not time out in the queue.
+            if (state != TransactionBlock.State.FAILED) {
+                context.admission.enter(state != TransactionBlock.State.IDLE);
+            }
+        } catch (RuntimeException | Error e) {
+            endTimeout(timeout);
+            throw e;
+        }
+        return timeout;
+    }
+
+    private @Nullable Future<?> scheduleTimeout() {
         long millis = context.settings.limits().statementTimeoutMillis();
         return millis == 0
                 ? null
@@ -125,6 +140,7 @@ public final class InterruptScope implements HeapUser.Owner {
     private void handleInterrupts() {
         heap.check();
         context.cancellation.checkReason();
+        context.admission.check();
     }
 
     /// Puts the real reason into a cancellation error, since a wait that [#wake] ended does not

@@ -247,6 +247,7 @@ public final class Session implements AutoCloseable {
 
     /// Marks the session as waiting for its client.
     public void idle() {
+        context.admission.leave();
         context.isInImplicitBlock = false;
         context.isInMultiStatementQuery = false;
         activity.idle(context.replication == null && context.login.address() != null);
@@ -255,6 +256,7 @@ public final class Session implements AutoCloseable {
 
     /// Notes that the session's thread is about to wait for the client's next message.
     public void awaitClient() {
+        context.admission.leave();
         NodeHeap.OF_PROCESS.done();
     }
 
@@ -292,6 +294,7 @@ public final class Session implements AutoCloseable {
 
     @Override
     public void close() {
+        context.admission.leave();
         // Every step runs even if an earlier one fails. They run from last to first.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
                 AutoCloseable _ = context.interrupts::close;

@@ -10,6 +10,7 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.session.admission.Admission;
 import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
@@ -46,6 +47,7 @@ public final class SessionContext {
     public final TransactionModes modes = new TransactionModes(this);
     final SessionCommits commits;
     public final Cancellation cancellation;
+    final Admission admission;
     public final NamedStatements statements = new NamedStatements();
     public final Portals portals = new Portals();
 
@@ -135,7 +137,8 @@ public final class SessionContext {
         this.locks = new HeldAdvisoryLocks(this, sessionLocks);
         this.commits = new SessionCommits(node.transactions(), settings, sessionLocks);
         this.block = new TransactionBlock(this);
-        this.cancellation = new Cancellation(this::wake);
+        this.cancellation = new Cancellation(this::wake, node.admission());
+        this.admission = cancellation.admission;
         this.catalog = new SessionCatalog(node.catalog());
         this.env = new SessionEnv(this);
 
@@ -165,13 +168,14 @@ public final class SessionContext {
         this.dispatcher = node.engine().dispatcher(this);
     }
 
-    /// Ends the lock wait of the session's thread. Called by other threads.
+    /// Ends the wait of the session's thread for a lock or a slot. Called by other threads.
     void wake() {
         var transaction = block.begun();
         if (transaction != null) {
             transaction.cancel();
         }
         sessionLocks.cancel();
+        admission.wake();
     }
 
     public Engine engine() {
@@ -360,6 +364,9 @@ public final class SessionContext {
             portals.endTransaction();
             TemporarySchema.runOnCommitActions(this);
             listening.write();
+            if (hasWritten) {
+                admission.release();
+            }
             block.commit(asyncAuthor);
         } catch (RuntimeException | Error e) {
             portals.rollbackTo(portalsBefore);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
+import dev.mainstay.sql.session.admission.AdmissionControl;
 import dev.mainstay.sql.session.notify.NotificationBroadcast;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -48,7 +49,12 @@ public final class Sessions implements Backends, AutoCloseable {
     final Set<Integer> swept = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Session> open = new ConcurrentHashMap<>();
+
+    /// The process ids of the sessions that hold advisory locks beyond their transactions.
+    final Set<Integer> withSessionLocks = ConcurrentHashMap.newKeySet();
+
     private final ScheduledThreadPoolExecutor timer;
+    private final AdmissionControl admission;
     private final long startMicros = SessionClock.micros();
     private final NodeStatistics statistics = new NodeStatistics();
     private final LoadHistory load = new LoadHistory(statistics);
@@ -79,6 +85,7 @@ public final class Sessions implements Backends, AutoCloseable {
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().name("sql-timer").daemon().factory());
         timer.setRemoveOnCancelPolicy(true);
+        this.admission = new AdmissionControl(Runtime.getRuntime().availableProcessors(), timer);
     }
 
     /// Returns the number of the node that runs the session with this process id.
@@ -130,6 +137,9 @@ public final class Sessions implements Backends, AutoCloseable {
                     slots.release(processId);
                     throw e;
                 }
+                if (kind == ConnectionSlots.Kind.CLIENT) {
+                    session.context().admission.enable();
+                }
                 open.put(processId, session);
                 session.context().counters.sessions.increment();
                 return session;
@@ -151,6 +161,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     void forget(int processId) {
         slots.release(processId);
+        withSessionLocks.remove(processId);
         open.remove(processId);
     }
 
@@ -212,8 +223,9 @@ public final class Sessions implements Backends, AutoCloseable {
     /// locks back, as if their server had died. Must be called often.
     public void renewLocks() {
         transactions.lockOwners().followLeader();
-        open.values().stream()
-                .filter(one -> one.context().locks.mustEndSession())
+        withSessionLocks.stream()
+                .map(open::get)
+                .filter(one -> one != null && one.context().locks.mustEndSession())
                 .forEach(Session::terminate);
     }
 
@@ -297,6 +309,10 @@ public final class Sessions implements Backends, AutoCloseable {
         return Duration.ofMillis(SettingRules.number("ha.drain_timeout", catalog.system()));
     }
 
+    public AdmissionControl admission() {
+        return admission;
+    }
+
     ScheduledThreadPoolExecutor timer() {
         return timer;
     }
@@ -374,6 +390,7 @@ public final class Sessions implements Backends, AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        admission.close();
         broadcast.close();
     }
 }

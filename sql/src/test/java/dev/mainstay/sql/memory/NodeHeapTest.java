@@ -67,6 +67,36 @@ class NodeHeapTest {
     }
 
     @Test
+    void thousandsOfSmallSessions_thatFillTheHeap_areEvictedAsFarAsNeeded() {
+        var users = new HeapUsers(900 * MB);
+        var owner =
+                new HeapUser.Owner() {
+                    int terminated;
+
+                    @Override
+                    public DeepSize.Size measure() {
+                        return new DeepSize.Size(MB / 8, true);
+                    }
+
+                    @Override
+                    public void wake() {}
+
+                    @Override
+                    public void terminate() {
+                        terminated++;
+                    }
+                };
+        for (int i = 0; i < 5_000; i++) {
+            users.add(new HeapUser(heap, owner));
+        }
+
+        assertThat(users.evict(10 * MB, 590 * MB, 0, false)).isFalse();
+        assertThat(users.evict(10 * MB, 700 * MB, 0, true)).isTrue();
+
+        assertThat(owner.terminated).isEqualTo(80);
+    }
+
+    @Test
     void smallPieces_areNeverRefused() {
         live = 900 * MB;
 

@@ -36,6 +36,11 @@ final class DeadlockDetector {
     private final Waiter start;
     private final Function<Owner, @Nullable Waiter> waitOf;
     private final Set<Waiter> seen = new HashSet<>();
+
+    /// The requests all of whose predecessors were found as those of a later request. Listing them
+    /// again would make the search quadratic in the length of a queue.
+    private final Set<Waiter> covered = new HashSet<>();
+
     private final ArrayDeque<Step> open = new ArrayDeque<>();
 
     private DeadlockDetector(Waiter start, Function<Owner, @Nullable Waiter> waitOf) {
@@ -61,8 +66,14 @@ final class DeadlockDetector {
                     return new Cycle(step.path(), step.soft);
                 }
             }
-            if (followsSoft) {
-                for (var earlier : step.waiter.predecessors()) {
+            if (followsSoft && !covered.contains(step.waiter)) {
+                int conflicts = step.waiter.request.conflicts();
+                // The last request comes first, because it may cover all the others.
+                for (var earlier : step.waiter.predecessors().reversed()) {
+                    if (!earlier.request.isRow()
+                            && (earlier.request.conflicts() & ~conflicts) == 0) {
+                        covered.add(earlier);
+                    }
                     var soft = new SoftEdge(step.waiter, earlier);
                     if (isBack(earlier, soft, step)) {
                         return new Cycle(step.path(), soft);
