@@ -17,8 +17,10 @@ public sealed interface BlockStep {
     }
 
     /// `<<label>> DECLARE … BEGIN … EXCEPTION … END`.
+    ///
+    /// @param conflict null if the routine has no `#variable_conflict`
     record Block(
-            VariableConflict conflict,
+            @Nullable VariableConflict conflict,
             @Nullable String label,
             List<Declaration> declarations,
             List<BlockStep> steps,

@@ -21,7 +21,7 @@ final class BlockParser {
     private final Tokens t;
     private final BlockTokens text;
     private final BlockStepParser steps;
-    private VariableConflict conflict = VariableConflict.ERROR;
+    private @Nullable VariableConflict conflict;
 
     private BlockParser(Tokens t, String text) {
         this.t = t;

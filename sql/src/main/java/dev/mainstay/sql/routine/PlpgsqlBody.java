@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The body of a PL/pgSQL routine.
 ///
+/// @param names the outermost scope
 /// @param inputs the variables that receive the arguments
-record PlpgsqlBody(CompiledRoutine code, List<VariableSlot> inputs)
+record PlpgsqlBody(CompiledRoutine code, VariableScope names, List<VariableSlot> inputs)
         implements RoutineExecutor.Body {
 
     @Override
@@ -33,6 +34,7 @@ record PlpgsqlBody(CompiledRoutine code, List<VariableSlot> inputs)
             frame.values[inputs.get(i).number() - 1] = arguments[i];
         }
         frame.set(code.found(), false);
+        names.inheritConflict(frame.host.env());
         var calls = frame.host.calls();
         calls.enter(frame);
         try {

@@ -388,7 +388,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                                 signature.types().subList(0, routine.parameters().size()),
                                 outputs,
                                 shape));
-        return new PlpgsqlBody(code, inputs);
+        return new PlpgsqlBody(code, names, inputs);
     }
 
     /// The parameters and the result type of the routine being compiled.
@@ -429,16 +429,17 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     /// Runs a DO block.
     public void run(String text) {
         var results = new RoutineResults(false, Types.get(Oids.VOID), null, memory());
+        var names = new VariableScope(null, null);
         var code =
                 code(
                         text,
                         "inline_code_block",
                         "inline_code_block",
-                        new VariableScope(null, null),
+                        names,
                         new VariableAllocator(catalog()),
                         new RoutineHeader(List.of(), List.of(), results));
         try (var frame = new Frame(host, code, results)) {
-            new PlpgsqlBody(code, List.of()).run(frame, new @Nullable Object[0]);
+            new PlpgsqlBody(code, names, List.of()).run(frame, new @Nullable Object[0]);
         }
     }
 }

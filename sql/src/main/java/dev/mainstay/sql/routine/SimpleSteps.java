@@ -44,7 +44,8 @@ final class SimpleSteps {
 
         @Override
         ControlFlow run(Frame frame) {
-            if (!condition.isTrue(frame)) {
+            if ("on".equals(frame.host.env().setting("plpgsql.check_asserts"))
+                    && !condition.isTrue(frame)) {
                 var text = message == null ? null : message.value(frame);
                 throw new SqlException(
                         SqlState.ASSERT_FAILURE,

@@ -3,9 +3,11 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.analyze.VariableResolver.Variable;
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
+import dev.mainstay.sql.function.Env;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The variables and labels in scope: those of one block or loop, and of the enclosing ones.
@@ -15,7 +17,7 @@ final class VariableScope {
     private final @Nullable String label;
     private final boolean isLoop;
     private final Map<String, VariableSlot> slots = new HashMap<>();
-    private VariableConflict conflict = VariableConflict.ERROR;
+    private @Nullable VariableConflict conflict;
     private boolean isStoredSql;
     private VariableCollations collations;
 
@@ -54,12 +56,27 @@ final class VariableScope {
     }
 
     /// Sets `#variable_conflict`. Call it on the outermost scope.
-    void setConflict(VariableConflict conflict) {
+    void setConflict(@Nullable VariableConflict conflict) {
         this.conflict = conflict;
     }
 
+    /// Takes the conflict from `plpgsql.variable_conflict`, unless it is set. As in PostgreSQL, a
+    /// routine keeps the value of its first call. Call it on the outermost scope.
+    void inheritConflict(Env env) {
+        if (conflict == null) {
+            conflict =
+                    switch (String.valueOf(env.setting("plpgsql.variable_conflict"))) {
+                        case "use_variable" -> VariableConflict.VARIABLE;
+                        case "use_column" -> VariableConflict.COLUMN;
+                        default -> VariableConflict.ERROR;
+                    };
+        }
+    }
+
     VariableConflict conflict() {
-        return outer == null ? conflict : outer.conflict();
+        return outer == null
+                ? Objects.requireNonNullElse(conflict, VariableConflict.ERROR)
+                : outer.conflict();
     }
 
     /// Marks the only scope of a SQL-standard body.

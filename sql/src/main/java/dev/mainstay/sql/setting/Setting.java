@@ -89,6 +89,7 @@ public record Setting(
     boolean isList() {
         return isNameList()
                 || name.equals("DateStyle")
+                || name.startsWith("plpgsql.extra_")
                 || name.equals("restrict_nonsystem_relation_kind")
                 || name.equals("wal_consistency_checking");
     }
