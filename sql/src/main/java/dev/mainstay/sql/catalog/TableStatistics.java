@@ -65,7 +65,11 @@ public record TableStatistics(
 
     /// The statistics of an index's expressions, whose `attribute` is their position in the index,
     /// from 1.
-    public record OfIndex(int index, List<Column> expressions) {}
+    public record OfIndex(int index, List<Column> expressions) {
+        /// The `attribute` of the statistics of an index's tokens, as values of type `bytea`. Their
+        /// `frequencies` count entries, and a last one counts the entries of all other tokens.
+        public static final int TOKENS = Short.MAX_VALUE;
+    }
 
     /// The statistics of a column, as in `pg_statistic`.
     ///

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,6 +84,9 @@ public final class CatalogStatistics implements Statistics {
         for (var index : table.indexes()) {
             for (var found : stored.expressions(index.oid())) {
                 int position = found.attribute() - 1;
+                if (found.attribute() == TableStatistics.OfIndex.TOKENS) {
+                    expressions.put(IndexPart.tokens(index.oid()), tokens(found, stored.rows()));
+                }
                 var column =
                         position < index.parts().size()
                                 ? read(
@@ -124,5 +128,18 @@ public final class CatalogStatistics implements Statistics {
             }
         }
         return values;
+    }
+
+    /// Converts the numbers of entries to shares of the rows.
+    private Column tokens(TableStatistics.Column found, long rows) {
+        return new Column(
+                0,
+                found.width(),
+                found.distinct(),
+                values(found.common(), Oids.BYTEA),
+                found.frequencies().stream().map(entries -> entries / Math.max(1, rows)).toList(),
+                values(found.histogram(), Oids.BYTEA),
+                0,
+                Collator.C);
     }
 }

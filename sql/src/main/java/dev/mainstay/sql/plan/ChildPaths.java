@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// the parent's column numbers, and [ChildPlans] puts the child's own numbers back.
 final class ChildPaths {
     /// A statement locks its partitions before it runs, so that DDL on one of them makes it plan
-    /// again. If it prunes at run time among more than these, it locks only those that it uses.
+    /// again. If it only reads more than these, or prunes among them at run time, it locks only
+    /// those that it uses.
     private static final int EARLY_LOCKS_MAX = 16;
 
     private final QueryLevel level;
@@ -138,7 +139,8 @@ final class ChildPaths {
                         named.unfilteredRows, largest == null ? List.of() : largest.columns()));
         if (past == null) {
             level.planning.relations.addAll(members);
-            if (!isPrunedLater || members.size() <= EARLY_LOCKS_MAX) {
+            if (members.size() <= EARLY_LOCKS_MAX
+                    || (!isPrunedLater && purpose != TableUse.Purpose.READ)) {
                 members.forEach(oid -> level.planning.context.noteChild(oid, purpose));
             } else {
                 members.forEach(oid -> level.planning.context.notePrunableChild(oid, purpose));
@@ -313,40 +315,74 @@ final class ChildPaths {
                         .mapToInt(path -> SortOrders.shared(path.order(), whole))
                         .max()
                         .orElse(0);
-        boolean isByBounds =
+        boolean hasBoundsOrder =
                 family.matcher != null
-                        && !hasDefault(family)
                         && family.matcher.givesOrder(
                                 length == 0 ? whole : whole.subList(0, length));
+        boolean isByBounds = hasBoundsOrder && !hasDefault(family);
         if (length == 0 && (!isByBounds || family.children.size() == 1)) {
             return;
         }
         var keys = length == 0 ? wanted : wanted.subList(0, length);
         var order = whole.subList(0, keys.size());
-        var read = isByBounds && order.getFirst().isDescending() ? reversed(family) : family;
-        var parts = new ArrayList<Path.ChildPath>();
-        for (var child : read.children) {
-            var sorted = cheapest(child, 0, order);
-            if (sorted == null) {
-                var input = requireNonNull(cheapest(child, 0, List.of()));
-                sorted =
-                        new Path.Sorted(
-                                input,
-                                keys,
-                                level.planning.costs.sorted(input.cost(), null),
-                                order);
-            }
-            parts.add(part(child, sorted));
+        int last = family.children.size() - 1;
+        if (hasBoundsOrder && !isByBounds && last > 1) {
+            // Only the default partition must be merged with the others, which follow each other.
+            var bounded =
+                    new Family(
+                            family.parent,
+                            family.children.subList(0, last),
+                            family.matcher,
+                            Arrays.copyOf(family.positions, last));
+            var parts =
+                    List.of(
+                            new Path.ChildPath(
+                                    ordered(table, bounded, keys, order, true),
+                                    family.parent,
+                                    ColumnMap.identity(family.parent)),
+                            sorted(family.children.getLast(), keys, order));
+            table.paths.add(
+                    path(
+                            table,
+                            new Family(family.parent, List.of(), null, new int[0]),
+                            parts,
+                            keys,
+                            order,
+                            List.of(),
+                            0));
+        } else {
+            table.paths.add(ordered(table, family, keys, order, isByBounds));
         }
-        table.paths.add(
-                path(
-                        table,
-                        read,
-                        parts,
-                        isByBounds || parts.size() == 1 ? List.of() : keys,
-                        order,
-                        List.of(),
-                        0));
+    }
+
+    /// @param isByBounds whether the children follow each other, instead of being merged
+    private Path ordered(
+            BaseTable table,
+            Family family,
+            List<Expr.SortKey> keys,
+            List<Path.Order> order,
+            boolean isByBounds) {
+        var read = isByBounds && order.getFirst().isDescending() ? reversed(family) : family;
+        var parts = read.children.stream().map(child -> sorted(child, keys, order)).toList();
+        return path(
+                table,
+                read,
+                parts,
+                isByBounds || parts.size() == 1 ? List.of() : keys,
+                order,
+                List.of(),
+                0);
+    }
+
+    private Path.ChildPath sorted(Child child, List<Expr.SortKey> keys, List<Path.Order> order) {
+        var sorted = cheapest(child, 0, order);
+        if (sorted == null) {
+            var input = requireNonNull(cheapest(child, 0, List.of()));
+            sorted =
+                    new Path.Sorted(
+                            input, keys, level.planning.costs.sorted(input.cost(), null), order);
+        }
+        return part(child, sorted);
     }
 
     private boolean hasDefault(Family family) {

@@ -30,13 +30,15 @@ final class ColumnEstimates {
 
     private final QueryLevel level;
     final SampledSelectivity sampled;
+    final TokenSelectivity tokens;
 
     /// The number of distinct values that is assumed for each expression of an index.
     private final Map<Expr, Double> indexed = new HashMap<>();
 
     ColumnEstimates(QueryLevel level) {
         this.level = level;
-        sampled = new SampledSelectivity(level.planning.context);
+        sampled = new SampledSelectivity(level.planning.context, this::column);
+        tokens = new TokenSelectivity(level.planning.context);
     }
 
     private @Nullable Relation relation(Expr.Var column) {
@@ -87,13 +89,11 @@ final class ColumnEstimates {
     /// Learns the statistics of an index's expressions. An expression without any is assumed to
     /// have as many values as the columns that it is computed from.
     void noteIndex(IndexExpressions index) {
+        tokens.noteIndex(index);
         for (int i = 0; i < index.expressions().size(); i++) {
             var key = inner(index.expressions().get(i));
             if (key instanceof Expr.Var) {
-                var statistics = index.index().isBtree() ? null : column(key);
-                if (statistics != null) {
-                    sampled.addColumn(key, statistics);
-                }
+
                 continue;
             }
             double rows = rows(index.relation());

@@ -117,6 +117,9 @@ final class ColumnSample {
                 // These two use the operators of `text` and `inet`.
                 || type.oid() == Oids.VARCHAR
                 || type.oid() == Oids.CIDR
+                || (type.element() != 0
+                        && type.length() < 0
+                        && OperatorFamilies.family(0, type.element()) != 0)
                 || type.kind() == TypeKind.ENUM
                 || type.kind() == TypeKind.DOMAIN;
     }

@@ -35,7 +35,8 @@ final class EquivalenceClass {
     void add(Member member) {
         members.add(member);
         types.add(member.type());
-        if (constant == null && member.tables() == 0) {
+        if (member.tables() == 0
+                && (constant == null || (isLiteral(member) && !isLiteral(constant)))) {
             constant = member;
         }
     }
@@ -102,5 +103,9 @@ final class EquivalenceClass {
 
     private static boolean isColumn(Member member, Member than) {
         return member.expression() instanceof Expr.Var && !(than.expression() instanceof Expr.Var);
+    }
+
+    private static boolean isLiteral(Member member) {
+        return member.expression() instanceof Expr.Const;
     }
 }

@@ -12,8 +12,10 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class IndexMatcher {
     /// The operators `<<` and `<<=` of `inet`.
     private static final Set<Integer> SUBNET = Set.of(931, 932);
+
+    private static final int SKIPS_MAX = 2;
+
+    /// A column is skipped only if the table has at least so many rows for each of its values.
+    private static final int ROWS_PER_SKIP_MIN = 20;
 
     private final IndexExpressions source;
     private final Index index;
@@ -37,36 +44,87 @@ final class IndexMatcher {
     }
 
     /// Returns the narrowest bounds. If they have several arrays, whose seeks multiply, also
-    /// returns bounds with one array.
+    /// returns bounds with one array. Further bounds skip columns that have few values.
     List<IndexUse> matches() {
         if (!index.isBtree()) {
             return new TokenMatcher(source).matches(clauses);
         }
-        var narrowest = match(Integer.MAX_VALUE);
-        return narrowest.arrays() > 1 ? List.of(narrowest, match(1)) : List.of(narrowest);
-    }
-
-    /// @param arraysMax how many columns may be looked up by `= ANY`
-    private IndexUse match(int arraysMax) {
-        var keys = new ArrayList<Match>();
-        var range = new ArrayList<Match>();
-        int arrays = 0;
+        var columns = new ArrayList<List<Match>>();
+        int last = -1;
         for (int position = 0; position < index.parts().size(); position++) {
             var matches = new ArrayList<Match>();
             for (var clause : clauses) {
                 collect(clause, position, matches);
             }
+            columns.add(matches);
+            last = matches.isEmpty() ? last : position;
+        }
+        var use = match(columns, Integer.MAX_VALUE, Map.of());
+        var uses = new ArrayList<>(List.of(use));
+        if (use.arrays() > 1) {
+            uses.add(match(columns, 1, Map.of()));
+        }
+        var skips = new HashMap<Integer, IndexCondition>();
+        while (use.keys().size() < last && skips.size() < SKIPS_MAX) {
+            var skip = skip(use.keys().size());
+            if (skip == null) {
+                break;
+            }
+            skips.put(use.keys().size(), skip);
+            use = match(columns, Integer.MAX_VALUE, skips);
+            if (use.bounding().size() > uses.getFirst().bounding().size()
+                    || use.keys().size() >= last) {
+                uses.add(use);
+            }
+        }
+        return uses;
+    }
+
+    /// Returns null unless a column is known to have few values, and the scan can find their ends
+    /// in the keys.
+    private @Nullable IndexCondition skip(int position) {
+        var table = source.table();
+        var estimates = new ColumnEstimates(table.level);
+        var column = source.expressions().get(position);
+        double values = estimates.distinct(column);
+        return estimates.hasStatistics(column)
+                        && values * ROWS_PER_SKIP_MIN <= table.unfilteredRows
+                        && !source.isOutdated()
+                        && !index.mayHaveStaleEntries()
+                        && position
+                                < EntryColumns.of(
+                                                source.relation(),
+                                                index,
+                                                table.level.planning.context.catalog())
+                                        .ofIndex()
+                                        .size()
+                ? new IndexCondition.Skip((long) values)
+                : null;
+    }
+
+    /// @param columns the matches of each column
+    /// @param arraysMax how many columns may be looked up by `= ANY`
+    /// @param skips the skipped columns by their positions
+    private IndexUse match(
+            List<List<Match>> columns, int arraysMax, Map<Integer, IndexCondition> skips) {
+        var keys = new ArrayList<IndexCondition>();
+        var matched = new ArrayList<Match>();
+        int arrays = 0;
+        for (var matches : columns) {
             var key = key(matches, false);
             if (key == null && arrays++ < arraysMax) {
                 key = key(matches, true);
             }
-            if (key == null) {
-                range.addAll(isSorted(position) ? matches : List.of());
-                break;
+            var condition = key == null ? skips.get(keys.size()) : key.condition();
+            if (condition == null) {
+                return use(keys, matched, isSorted(keys.size()) ? matches : List.of());
             }
-            keys.add(key);
+            keys.add(condition);
+            if (key != null) {
+                matched.add(key);
+            }
         }
-        return use(keys, range);
+        return use(keys, matched, List.of());
     }
 
     /// Returns a match that fixes the column to one value or, with `isAny`, to those of an array.
@@ -81,6 +139,7 @@ final class IndexMatcher {
                         case IndexCondition.NullTest c -> !c.isNot();
                         case IndexCondition.RowComparison _,
                                 IndexCondition.Prefix _,
+                                IndexCondition.Skip _,
                                 IndexCondition.Search _ ->
                                 false;
                     };
@@ -91,11 +150,11 @@ final class IndexMatcher {
         return null;
     }
 
-    private IndexUse use(List<Match> keys, List<Match> range) {
+    private IndexUse use(List<IndexCondition> keys, List<Match> matched, List<Match> range) {
         var exact = new LinkedHashSet<Clause>();
         var bounding = new LinkedHashSet<Clause>();
         clauses.stream().filter(source::implies).forEach(exact::add);
-        for (var match : keys) {
+        for (var match : matched) {
             bounding.add(match.clause());
             exact.add(match.clause());
         }
@@ -113,13 +172,11 @@ final class IndexMatcher {
                 index.isAlwaysUnique()
                         && !isOutdated
                         && keys.size() == index.parts().size()
-                        && keys.stream()
-                                .allMatch(key ->
-                                        key.condition() instanceof Comparison c && !c.isAny());
+                        && keys.stream().allMatch(key -> key instanceof Comparison c && !c.isAny());
         return new IndexUse(
                 index,
                 Simplifier.conjuncts(source.predicate()),
-                keys.stream().map(Match::condition).toList(),
+                List.copyOf(keys),
                 range.stream().map(Match::condition).toList(),
                 // The scan reads a whole outdated index for an ambiguous value, and a stale entry
                 // says nothing about its row.
@@ -146,7 +203,10 @@ final class IndexMatcher {
             case Comparison c ->
                     IndexBoundValues.isExact(c.operand().type(), c.operand().columnType());
             case IndexCondition.NullTest _ -> true;
-            case IndexCondition.RowComparison _, IndexCondition.Prefix _, IndexCondition.Search _ ->
+            case IndexCondition.RowComparison _,
+                    IndexCondition.Prefix _,
+                    IndexCondition.Skip _,
+                    IndexCondition.Search _ ->
                     false;
         };
     }

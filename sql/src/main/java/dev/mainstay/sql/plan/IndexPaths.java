@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Creates and costs the path of one index scan. Fetching a row costs many times as much as reading
@@ -28,6 +30,8 @@ final class IndexPaths {
     /// the guess is too low, the scan costs a few sequential scans; the opposite mistake has no
     /// limit.
     private static final double GUESSED_SHARE = 0.25;
+
+    private static final Set<String> EXACT_SEARCHES = Set.of("=", "IS NULL", "@@", "~~", "~~*");
 
     private final Selectivity selectivity;
 
@@ -81,11 +85,24 @@ final class IndexPaths {
                         && !table.level.planning.costs.isEnabled("enable_indexscan");
         var cost =
                 new Plan.Cost(
-                        SEEK + (isOff ? Costs.DISABLED : 0),
+                        SEEK
+                                + (sortsEntries(use) ? read * ENTRY : 0)
+                                + (isOff ? Costs.DISABLED : 0),
                         SEEK * use.seeks() + read * each + (isOff ? Costs.DISABLED : 0),
                         Math.min(rows, found),
                         Costs.width(table.columns));
         return new Path.Scan(table, use, joinClauses, requiredOuter, cost, order);
+    }
+
+    /// Returns whether the scan searches only spans of tokens, whose entries it sorts before its
+    /// first row.
+    private static boolean sortsEntries(IndexUse use) {
+        return !use.index().isBtree()
+                && !use.index().method().equals("gin")
+                && use.keys().stream()
+                        .noneMatch(key ->
+                                key instanceof IndexCondition.Search search
+                                        && EXACT_SEARCHES.contains(search.operator()));
     }
 
     /// Estimates the entries within the bounds.

@@ -24,6 +24,10 @@ record IndexUse(
         boolean isUnique,
         Entries entries) {
 
+    /// A skipped column costs two cursors for each value. They count twice, in case it has more
+    /// values by now.
+    private static final double SEEKS_PER_SKIP = 4;
+
     /// The parts of an [dev.mainstay.sql.plan.tree.EntryUse].
     record Entries(boolean isIndexOnly, List<Clause> filters, @Nullable Bitmap bitmap) {
         static final Entries UNUSED = new Entries(false, List.of(), null);
@@ -42,7 +46,10 @@ record IndexUse(
 
     /// Returns how many of the first columns have a single value.
     int fixedColumns() {
-        return (int) keys.stream().takeWhile(key -> !isAny(key)).count();
+        return (int)
+                keys.stream()
+                        .takeWhile(key -> !isAny(key) && !(key instanceof IndexCondition.Skip))
+                        .count();
     }
 
     /// Returns how many columns are looked up by `= ANY`.
@@ -58,6 +65,7 @@ record IndexUse(
                     isAny(key)
                             ? Math.max(1, Selectivity.elements(key.expressions().getFirst()))
                             : 1;
+            seeks *= key instanceof IndexCondition.Skip skip ? SEEKS_PER_SKIP * skip.values() : 1;
         }
         return seeks;
     }

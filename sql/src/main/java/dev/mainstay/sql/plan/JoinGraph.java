@@ -32,6 +32,11 @@ final class JoinGraph {
     private final List<OuterEquality> outerEqualities = new ArrayList<>();
     private final Strictness strictness;
 
+    /// The value with which a policy equates a column.
+    private final Map<PolicyColumn, Expr> fixedByPolicy = new HashMap<>();
+
+    private record PolicyColumn(Expr column, int family, int region) {}
+
     /// An outer join's `outside = inside`. If `outside` equals a constant, so does `inside` in
     /// every matching row.
     private record OuterEquality(
@@ -72,7 +77,7 @@ final class JoinGraph {
     private Part visit(JoinTree tree, int region, boolean isNullable) {
         return switch (tree) {
             case JoinTree.Leaf(int entry) -> {
-                addPolicies(entry, isNullable);
+                addPolicies(entry, region, isNullable);
                 yield new Part(level.bits(entry), 0);
             }
             case JoinTree.Inner inner -> {
@@ -93,7 +98,7 @@ final class JoinGraph {
         };
     }
 
-    private void addPolicies(int entry, boolean isNullable) {
+    private void addPolicies(int entry, int region, boolean isNullable) {
         for (var condition : level.policies.of(entry)) {
             if (!isNullable
                     && level.bits(condition) == 0
@@ -103,6 +108,24 @@ final class JoinGraph {
                 var clause = new Clause(level, condition, level.bits(entry), 0, 0, null);
                 clause.isPolicy = true;
                 filters.computeIfAbsent(clause.tables, _ -> new ArrayList<>()).add(clause);
+                equate(clause, region);
+            }
+        }
+    }
+
+    /// Adds a policy's `tenant = value` to the equivalence classes, so that the value also filters
+    /// the tables that are joined by this column. The policy stays a filter of its own table.
+    private void equate(Clause policy, int region) {
+        if ((policy.left == 0) != (policy.right == 0)) {
+            var column = policy.operand(policy.left == 0 ? 1 : 0);
+            if (Simplifier.withoutRelabel(column) instanceof Expr.Var
+                    && classes.add(policy.expression, region)) {
+                int family =
+                        OperatorFamilies.equalityFamily(
+                                ((Expr.OperatorCall) policy.expression).operator());
+                fixedByPolicy.put(
+                        new PolicyColumn(column, family, region),
+                        policy.operand(policy.left == 0 ? 0 : 1));
             }
         }
     }
@@ -297,7 +320,15 @@ final class JoinGraph {
             return;
         }
         for (var member : known.members) {
-            if (!member.equals(constant)) {
+            // A second filter beside the policy's is worth its cost only for a literal.
+            var own =
+                    fixedByPolicy.get(
+                            new PolicyColumn(member.expression(), known.family, known.region));
+            boolean isImplied =
+                    own != null
+                            && (own.equals(constant.expression())
+                                    || !(constant.expression() instanceof Expr.Const));
+            if (!member.equals(constant) && !isImplied) {
                 derive(known, known.equal(member, constant));
             }
         }

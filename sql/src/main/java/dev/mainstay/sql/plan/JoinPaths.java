@@ -312,7 +312,9 @@ final class JoinPaths {
         double restart = isStored ? 0 : inner.cost().startup();
         double total =
                 left.cost().total()
-                        + Costs.fraction(inner.cost(), scannedFraction)
+                        // One of many outer rows will have no partner.
+                        + Costs.fraction(
+                                inner.cost(), isStored && !on.isEmpty() ? 1 : scannedFraction)
                         + (outerRows - 1) * (restart + (again - restart) * scannedFraction)
                         + pairs * scannedFraction * (condition + Costs.TUPLE)
                         + costs.penalty("enable_nestloop");

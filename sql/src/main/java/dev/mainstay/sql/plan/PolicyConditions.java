@@ -11,8 +11,9 @@ import java.util.Map;
 /// The conditions of row level security on the tables of one [QueryLevel]. PostgreSQL's counterpart
 /// is `process_security_barrier_quals`.
 ///
-/// Each condition becomes a filter of its table's scan, where it may bound an index. It joins no
-/// equivalence class. [Filters] evaluates it before every condition that could leak the row.
+/// Each condition becomes a filter of its table's scan, where it may bound an index. An equality
+/// also joins its class, but stays a filter. [Filters] evaluates it before every condition that
+/// could leak the row.
 final class PolicyConditions {
 
     private final QueryLevel level;

@@ -6,34 +6,34 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Estimates a condition such as `@>` or `@@` by trying it on the common values and the histogram
-/// of its column, like PostgreSQL's `matchingsel`. That takes time, so it is done only where the
-/// result decides for or against a GIN, GiST or SP-GiST index.
+/// Estimates a condition such as `@>`, `@@` or LIKE by trying it on common values and histogram
+/// bounds of its column, like PostgreSQL's `matchingsel`.
 final class SampledSelectivity {
 
     /// With fewer values the sample says too little.
     private static final int VALUES_MIN = 20;
 
-    /// The share of the rows if no value of the sample passes.
-    private static final double RARE = 0.002;
+    /// About so many common values are tried, and so many bounds.
+    private static final int TRIED_MAX = 32;
+
+    /// The share of the rows below which a sample finds nothing.
+    static final double RARE = 0.002;
 
     private final PlanContext context;
-    private final Map<Expr, Statistics.Column> columns = new HashMap<>();
+    private final Function<Expr, Statistics.@Nullable Column> columns;
     private final Map<Expr, Double> known = new HashMap<>();
 
-    SampledSelectivity(PlanContext context) {
+    SampledSelectivity(PlanContext context, Function<Expr, Statistics.@Nullable Column> columns) {
+        this.columns = columns;
         this.context = context;
-    }
-
-    void addColumn(Expr column, Statistics.Column statistics) {
-        columns.put(column, statistics);
     }
 
     /// Returns the share of the rows that pass, or null if it cannot be estimated in this way.
     @Nullable Double of(Expr.OperatorCall call) {
-        if (columns.isEmpty() || BuiltInProcedures.of(call.function()) == null) {
+        if (BuiltInProcedures.of(call.function()) == null) {
             return null;
         }
         return known.computeIfAbsent(
@@ -46,17 +46,29 @@ final class SampledSelectivity {
 
     private @Nullable Double sample(Expr.OperatorCall call, int side) {
         var column = call.arguments().get(side);
-        var statistics = columns.get(Simplifier.withoutRelabel(column));
+        var statistics = columns.apply(column);
         var other = statistics == null ? null : context.estimate(call.arguments().get(1 - side));
         if (statistics == null || other == null) {
             return null;
         }
-        var values = new ArrayList<>(statistics.common());
-        values.addAll(statistics.histogram());
+        var common = statistics.common();
+        int frequent = Math.min(TRIED_MAX, common.size());
+        var values = new ArrayList<>(common.subList(0, frequent));
+        var others =
+                statistics.histogram().isEmpty()
+                        ? common.subList(frequent, common.size())
+                        : statistics.histogram();
+        int stride = Math.max(1, others.size() / TRIED_MAX);
+        for (int i = stride / 2; i < others.size(); i += stride) {
+            values.add(others.get(i));
+        }
         double rest =
                 1
                         - statistics.nullFraction()
-                        - statistics.frequencies().stream().mapToDouble(share -> share).sum();
+                        - statistics.frequencies().stream()
+                                .limit(frequent)
+                                .mapToDouble(share -> share)
+                                .sum();
         if (values.size() < VALUES_MIN && rest > RARE) {
             return null;
         }
@@ -77,11 +89,11 @@ final class SampledSelectivity {
             }
             if (Boolean.TRUE.equals(result.value())) {
                 passing +=
-                        i < statistics.common().size()
+                        i < frequent
                                 ? statistics.frequencies().get(i)
-                                : rest / statistics.histogram().size();
+                                : rest / (values.size() - frequent);
             }
         }
-        return Math.max(RARE, passing);
+        return passing;
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Plans the range entries that are no tables: subqueries, functions, VALUES and CTEs, as in
 /// PostgreSQL's `allpaths.c`.
 final class ScanPlanner {
+
+    private static final double FUNCTION_ROWS = 100;
 
     private final QueryLevel level;
 
@@ -116,12 +119,38 @@ final class ScanPlanner {
         return inner;
     }
 
+    /// Estimates the rows of a function in FROM, as PostgreSQL's support functions do.
+    private double rows(Expr expression) {
+        if (!(expression instanceof Expr.FunctionCall call) || !call.returnsSet()) {
+            return 1;
+        }
+        var builtIn = BuiltInProcedures.of(call.function());
+        var name = builtIn == null ? "" : builtIn.name();
+        if (name.equals("unnest")) {
+            return Math.max(1, Selectivity.elements(call.arguments().getFirst()));
+        }
+        double[] numbers =
+                call.arguments().stream()
+                        .mapToDouble(argument ->
+                                argument instanceof Expr.Const known
+                                                && known.value() instanceof Number number
+                                        ? number.doubleValue()
+                                        : Double.NaN)
+                        .toArray();
+        double steps =
+                name.equals("generate_series")
+                        ? (numbers[1] - numbers[0]) / (numbers.length > 2 ? numbers[2] : 1)
+                        : Double.NaN;
+        return Double.isFinite(steps) ? Math.max(1, Math.floor(steps) + 1) : FUNCTION_ROWS;
+    }
+
     private Plan plan(int entry, List<Plan.Assign> parameters) {
         return switch (level.member(entry).entry()) {
             case RangeEntry.Function source -> {
                 int width = source.types().size();
                 var calls = parameterize(entry, source.calls(), parameters);
-                var cost = new Plan.Cost(0, 10, 100, 8 * width);
+                double rows = calls.stream().mapToDouble(this::rows).max().orElse(1);
+                var cost = new Plan.Cost(0, rows * Costs.TUPLE, rows, 8 * width);
                 yield new Plan.FunctionScan(
                         source.alias(),
                         calls,

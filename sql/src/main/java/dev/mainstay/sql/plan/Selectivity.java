@@ -24,6 +24,10 @@ final class Selectivity {
     private static final double DEFAULT_MATCH = 0.005;
     private static final double NARROWEST_RANGE = 1e-4;
     private static final double UNKNOWN = 0.5;
+
+    /// A smaller share may rest on a single sampled value.
+    private static final double SAMPLED_MIN = 0.04;
+
     private static final double DEFAULT_ELEMENTS = 10;
 
     /// The elements of a longer array are not looked up in the statistics one by one.
@@ -171,12 +175,15 @@ final class Selectivity {
                     ? equal(left, right)
                     : Objects.requireNonNullElse(estimated(call), DEFAULT_RANGE);
         }
-        var sampled = estimates.sampled.of(call);
-        if (sampled != null) {
-            return sampled;
+        var name = BuiltInOperators.get(call.operator()).name();
+        if (name.equals("<>")) {
+            return Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
         }
-        return switch (BuiltInOperators.get(call.operator()).name()) {
-            case "<>" -> Math.max(0, 1 - equal(left, right) - estimates.knownNulls(left));
+        var searched = LikePrefix.of(call) == null ? searched(call) : null;
+        if (searched != null) {
+            return searched;
+        }
+        return switch (name) {
             case "~~", "~~*", "~", "~*", "^@" -> matching(call);
             case "!~~", "!~~*", "!~", "!~*" -> 1 - DEFAULT_MATCH;
             case "@@", "@@@", "@?", "?&", "?|", "-|-", "%", "%>", "<%", "%>>", "<<%" ->
@@ -184,6 +191,22 @@ final class Selectivity {
             case "@>", "<@", "&&", "?", "<<", "<<=", ">>", ">>=" -> 0.01;
             default -> UNKNOWN;
         };
+    }
+
+    /// Estimates an operator that no btree knows, or returns null. A sample of the values shows
+    /// best how common a frequent match is, and the tokens of an index how rare a rare one is.
+    private @Nullable Double searched(Expr.OperatorCall call) {
+        var sampled = estimates.sampled.of(call);
+        var indexed = estimates.tokens.of(call);
+        if (sampled == null) {
+            return indexed == null ? null : indexed.share();
+        }
+        if (indexed == null || sampled > SAMPLED_MIN) {
+            return Math.max(sampled, SampledSelectivity.RARE);
+        }
+        return indexed.isGuess()
+                ? Math.max(sampled, indexed.share())
+                : Math.min(indexed.share(), SAMPLED_MIN);
     }
 
     /// Estimates the rows that match a pattern by the range of its fixed prefix.
@@ -228,7 +251,9 @@ final class Selectivity {
         }
         double a = estimates.distinct(left);
         double b = estimates.distinct(right);
-        return 1 / Math.max(1, Math.max(a, b));
+        return (1 - estimates.knownNulls(left))
+                * (1 - estimates.knownNulls(right))
+                / Math.max(1, Math.max(a, b));
     }
 
     /// Estimates `<`, `<=`, `>=` or `>` from the statistics, or returns null. Of a row comparison

@@ -27,7 +27,13 @@ public interface Statistics {
     }
 
     /// @param position counts from 0
-    record IndexPart(int index, int position) {}
+    record IndexPart(int index, int position) {
+        /// Returns the key of the statistics of an index's tokens. Their last frequency is the sum
+        /// for all tokens that are not common.
+        static IndexPart tokens(int index) {
+            return new IndexPart(index, -1);
+        }
+    }
 
     /// The statistics of a column, as in `pg_statistic`.
     ///

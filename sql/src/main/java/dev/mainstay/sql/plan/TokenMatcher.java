@@ -5,6 +5,7 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.index.TokenIndex;
+import dev.mainstay.sql.index.TokenQuery;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.query.Expr;
@@ -12,7 +13,6 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Matches conditions to the columns of a GIN, GiST, SP-GiST, hash or BRIN index. Each column
@@ -64,7 +64,7 @@ final class TokenMatcher {
                         IndexUse.Entries.UNUSED));
     }
 
-    private IndexCondition.@Nullable Search search(Expr condition, int position) {
+    IndexCondition.@Nullable Search search(Expr condition, int position) {
         if (condition.type() == Oids.BOOL && source.isKey(condition, position)) {
             return search(BOOL_EQUAL, condition, Simplifier.TRUE, position, false);
         }
@@ -129,14 +129,27 @@ final class TokenMatcher {
                 || !(search.operand().value() instanceof Expr.Const known)) {
             return true;
         }
-        var catalog = source.table().level.planning.context.catalog();
-        var tokens = new TokenIndex(index, oid -> Objects.requireNonNull(catalog.type(oid)));
+        return tokens().isScalar(search.position()) || !query(search, known.value()).isAll();
+    }
+
+    /// Returns the query for one value. That of a scalar column finds every row, since the value
+    /// may need a conversion first.
+    TokenQuery query(IndexCondition.Search search, @Nullable Object value) {
+        var tokens = tokens();
         return tokens.isScalar(search.position())
-                || !tokens.query(
-                                search.position(),
-                                search.operator(),
-                                known.value(),
-                                _ -> ASSUMED_THRESHOLD)
-                        .isAll();
+                ? TokenQuery.all()
+                : tokens.query(
+                        List.of(
+                                new TokenIndex.Term(
+                                        search.position(),
+                                        tokens.query(
+                                                search.position(),
+                                                search.operator(),
+                                                value,
+                                                _ -> ASSUMED_THRESHOLD))));
+    }
+
+    private TokenIndex tokens() {
+        return new TokenIndex(index, source.table().level.planning.context.catalog()::requireType);
     }
 }

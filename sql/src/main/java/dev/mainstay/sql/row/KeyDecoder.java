@@ -61,6 +61,10 @@ public interface KeyDecoder {
             position = offset;
         }
 
+        public int position() {
+            return position;
+        }
+
         /// Reads the next column, which begins with the byte 1 unless it is NULL.
         public @Nullable Object column(KeyDecoder decoder, boolean isDescending) {
             inverted = isDescending ? 0xFF : 0;

@@ -70,7 +70,7 @@ final class IndexScan implements Rows {
         mayBeStale = keys.index().mayHaveStaleEntries();
         shape = new ScanProjection(source, plan.columns());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
-        seeks = new IndexSeeks(plan, keys, execution);
+        seeks = new IndexSeeks(plan, keys, source, execution);
         var use = plan.entries();
         entryFilter = Evaluators.condition(use.filter(), execution);
         entryShape =
@@ -218,6 +218,9 @@ final class IndexScan implements Rows {
     /// Returns the keys of the only cursor that the scan would open, or null if it has none or
     /// several.
     @Nullable Span onlySpan() {
+        if (seeks.skipsColumns()) {
+            return null;
+        }
         seeks.start();
         var prefix = seeks.next();
         return prefix == null || seeks.areWholeKeys() || seeks.next() != null ? null : span(prefix);

@@ -5,12 +5,15 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.EntryColumns;
 import dev.mainstay.sql.plan.IndexBoundValues;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.sql.type.PgArray;
 import java.util.Arrays;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -21,24 +24,34 @@ final class IndexSeeks {
 
     private final Plan.IndexScan plan;
     private final IndexKeys keys;
+    private final ScanSource source;
     private final Execution execution;
     private final boolean isOutdated;
 
     /// The evaluators of each condition: first those of the plan's keys, then those of its range.
     private final Evaluator[][] evaluators;
 
-    /// The encoded values of each leading column, and which of them the next prefix has.
+    /// The encoded values of each leading column, and which of them the last prefix had: -1 before
+    /// the first. A skipped column has only its present value.
     private final byte[][][] choices;
 
     private final int[] chosen;
     private boolean hasNext;
+
+    /// The column that moves to its next value first.
+    private int moving;
+
+    /// The columns that a scan with a skipped one must decode; else empty.
+    private final List<EntryColumns.Column> decoded;
+
     private @Nullable IndexRange range;
 
     /// True if the index's outdated key format cannot find the sought values, so that the filter
     /// gets every row.
     private boolean readsAll;
 
-    IndexSeeks(Plan.IndexScan plan, IndexKeys keys, Execution execution) {
+    IndexSeeks(Plan.IndexScan plan, IndexKeys keys, ScanSource source, Execution execution) {
+        this.source = source;
         this.plan = plan;
         this.keys = keys;
         this.execution = execution;
@@ -51,15 +64,22 @@ final class IndexSeeks {
         }
         choices = new byte[count][][];
         chosen = new int[count];
+        decoded =
+                plan.keys().stream().anyMatch(IndexCondition.Skip.class::isInstance)
+                        ? EntryColumns.of(
+                                        source.layout().table(), keys.index(), execution.catalog())
+                                .ofIndex()
+                        : List.of();
     }
 
     /// Evaluates the conditions with the current parameters.
     void start() {
         hasNext = false;
         readsAll = false;
+        moving = 0;
         range = null;
         for (int i = 0; i < choices.length; i++) {
-            chosen[i] = 0;
+            chosen[i] = -1;
             choices[i] = choices(i);
             if (choices[i].length == 0 && !readsAll) {
                 return;
@@ -136,17 +156,60 @@ final class IndexSeeks {
         if (!hasNext) {
             return null;
         }
-        var sink = keys.prefix(new KeyBuilder(), Evaluator.NO_ROW, 0);
         int count = readsAll ? 0 : choices.length;
+        while (moving >= 0 && moving < count) {
+            if (advance(moving)) {
+                moving++;
+            } else {
+                chosen[moving--] = -1;
+            }
+        }
+        hasNext = moving > 0;
+        return moving-- < 0 ? null : prefix(count);
+    }
+
+    private byte[] prefix(int count) {
+        var sink = keys.prefix(new KeyBuilder(), Evaluator.NO_ROW, 0);
         for (int i = 0; i < count; i++) {
             sink.raw(choices[i][chosen[i]]);
         }
-        int last = count - 1;
-        while (last >= 0 && ++chosen[last] == choices[last].length) {
-            chosen[last--] = 0;
-        }
-        hasNext = last >= 0;
         return sink.toByteArray();
+    }
+
+    /// Moves a column to its next value. Returns false after the last.
+    private boolean advance(int position) {
+        if (!(plan.keys().get(position) instanceof IndexCondition.Skip)) {
+            return ++chosen[position] < choices[position].length;
+        }
+        execution.checkCancelled();
+        var prefix = prefix(position);
+        var from = prefix;
+        var to =
+                position == 0 && keys.index().hasRecords()
+                        ? EntryRecords.endOfEntries(keys.index())
+                        : IndexKeys.endOfPrefix(prefix);
+        if (chosen[position] == 0 && plan.isBackward()) {
+            to = prefix(position + 1);
+        } else if (chosen[position] == 0) {
+            from = IndexKeys.endOfPrefix(prefix(position + 1));
+        }
+        try (var entries = source.scan(from, to, plan.isBackward())) {
+            if (!entries.next()) {
+                return false;
+            }
+            var column = decoded.get(position);
+            var key = new KeyDecoder.Source();
+            key.begin(entries.key(), prefix.length);
+            var _ = key.column(column.decoder(), column.isDescending());
+            choices[position][0] = Arrays.copyOfRange(entries.key(), prefix.length, key.position());
+            chosen[position] = 0;
+            return true;
+        }
+    }
+
+    /// Returns whether [#next] itself reads the index.
+    boolean skipsColumns() {
+        return !decoded.isEmpty();
     }
 
     /// Returns the keys to read behind each prefix, or null for all.
@@ -162,7 +225,7 @@ final class IndexSeeks {
             return false;
         }
         for (var key : plan.keys()) {
-            if (key instanceof IndexCondition.NullTest) {
+            if (key instanceof IndexCondition.NullTest || key instanceof IndexCondition.Skip) {
                 return false;
             }
         }

@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -130,12 +129,15 @@ public final class RowSampler {
         return sample.finish(table.oid(), now, rows);
     }
 
-    /// Passes a sample of the keys `from <= key < to` to `add`, and returns the number of all of
+    /// Passes a sample of the records `from <= key < to` to `add`, and returns the number of all of
     /// them.
-    static long keys(
-            ReplicatedStore store, ReadView view, byte[] from, byte[] to, Consumer<byte[]> add) {
-        return new RowSampler(store, view)
-                .sample(from, to, WHOLE_ROWS_MAX, PROBES, (key, _) -> add.accept(key));
+    static long records(
+            ReplicatedStore store,
+            ReadView view,
+            byte[] from,
+            byte[] to,
+            BiConsumer<byte[], byte[]> add) {
+        return new RowSampler(store, view).sample(from, to, WHOLE_ROWS_MAX, PROBES, add);
     }
 
     /// Passes the sample to `add` in the order of keys, and returns the number of all rows.

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -20,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConstantFolding {
 
     private static final Set<Integer> TIMES = Set.of(Oids.DATE, Oids.TIMESTAMP, Oids.TIMESTAMPTZ);
+
+    /// The results of stable functions that an estimate computes, such as `to_tsquery` and
+    /// `jsonb_build_object`.
+    private static final Set<Integer> SEARCHED = Set.of(Oids.TSQUERY, Oids.JSONB);
 
     private ConstantFolding() {}
 
@@ -40,14 +43,14 @@ public final class ConstantFolding {
                 expression,
                 part ->
                         !isFixed(part, execution)
-                                && !isStableTime(part)
+                                && !isEstimated(part)
                                 && !isStableInput(part, execution))) {
             return null;
         }
         try {
             return evaluate(expression, execution);
         } catch (SqlException e) {
-            if (e.state().code().startsWith("22") || e.state() == SqlState.FEATURE_NOT_SUPPORTED) {
+            if (!e.isOfSessionOrNode()) {
                 return null;
             }
             throw e;
@@ -62,7 +65,7 @@ public final class ConstantFolding {
                 && BuiltInProcedures.isTextFixed(execution.type(cast.argument().type()), "out");
     }
 
-    private static boolean isStableTime(Expr expression) {
+    private static boolean isEstimated(Expr expression) {
         var procedure =
                 switch (expression) {
                     case Expr.FunctionCall call when !call.returnsSet() ->
@@ -70,7 +73,7 @@ public final class ConstantFolding {
                     case Expr.OperatorCall call -> BuiltInProcedures.of(call.function());
                     default -> null;
                 };
-        return TIMES.contains(expression.type())
+        return (TIMES.contains(expression.type()) || SEARCHED.contains(expression.type()))
                 && (expression instanceof Expr.SqlValue
                         || (procedure != null && procedure.volatility() == Volatility.STABLE));
     }

@@ -28,6 +28,7 @@ final class HashJoinBatches {
     private final boolean isNullAware;
     private final boolean keepsLeft;
     private final boolean keepsRight;
+    private final boolean peeksLeft;
     private final KeyTable keys;
     private final JoinTable table;
     private final boolean isShared;
@@ -60,6 +61,11 @@ final class HashJoinBatches {
         var kind = join.kind();
         keepsLeft = kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;
         keepsRight = OuterLoopRows.isFor(kind);
+        peeksLeft =
+                !isShared
+                        && !keepsRight
+                        && (keepsLeft
+                                || join.left().cost().startup() < join.right().cost().total());
         var equalities = HashableEquality.of(join.equalities(), execution::type);
         keys = new KeyTable(equalities);
         table = shared == null ? new JoinTable(keys) : shared;
@@ -89,14 +95,29 @@ final class HashJoinBatches {
         return table;
     }
 
-    /// Returns whether there is only one batch, whose table can be reused after a rewind.
+    /// Returns whether the table has all right rows, so that it can be reused after a rewind.
     boolean isSingleBatch() {
         return isSingleBatch;
     }
 
+    /// Builds the table, unless there turns out to be no left row. Like PostgreSQL, it looks for
+    /// one first if that is cheap, or if the left rows are needed anyway.
     void begin() {
         isSingleBatch = true;
         leftRows = left;
+        if (peeksLeft) {
+            var first = left.next();
+            if (first == null) {
+                isSingleBatch = false;
+                leftRows = RowSource.NONE;
+                return;
+            }
+            leftRows =
+                    () -> {
+                        leftRows = left;
+                        return first;
+                    };
+        }
         if (!isShared && !build(right, 0)) {
             isSingleBatch = false;
             advance();

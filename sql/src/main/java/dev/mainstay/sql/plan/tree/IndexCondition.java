@@ -57,6 +57,12 @@ public sealed interface IndexCondition {
 
     record NullTest(boolean isNot) implements IndexCondition {}
 
+    /// Stands for each value that a column has, so that conditions on later columns can bound the
+    /// scan.
+    ///
+    /// @param values the estimated number of values
+    record Skip(long values) implements IndexCondition {}
+
     /// The column begins with the fixed prefix of a pattern.
     ///
     /// @param isPadded whether the column is a `char(n)`, whose keys lack trailing blanks
@@ -84,7 +90,7 @@ public sealed interface IndexCondition {
         return switch (this) {
             case Comparison c -> List.of(c.operand().value());
             case RowComparison c -> c.operands().stream().map(Operand::value).toList();
-            case NullTest _ -> List.of();
+            case NullTest _, Skip _ -> List.of();
             case Search c -> c.operand() == null ? List.of() : List.of(c.operand().value());
             case Prefix c -> List.of(c.pattern());
         };
@@ -96,7 +102,7 @@ public sealed interface IndexCondition {
             case RowComparison c ->
                     new RowComparison(
                             c.strategy(), c.operands().stream().map(one -> one.map(by)).toList());
-            case NullTest _ -> this;
+            case NullTest _, Skip _ -> this;
             case Search c ->
                     c.operand() == null
                             ? c

@@ -47,8 +47,8 @@ public sealed interface Plan {
     /// Reads a table in the order of one index. The bounds may use only parameters and constants,
     /// and a bound that evaluates to NULL finds nothing.
     ///
-    /// @param keys an `=`, `= ANY` or IS NULL for each of the first index columns; each combination
-    ///   of their values is looked up once, in index order
+    /// @param keys an `=`, `= ANY`, IS NULL or skip for each of the first index columns; each
+    ///   combination of their values is looked up once, in index order
     /// @param range conditions on the column after `keys`
     /// @param isUniqueMatch whether at most one row can match
     /// @param filter reads the output row
