@@ -29,6 +29,15 @@ class ConcurrentIndexesTest {
                     new Definition("create index concurrently i on t (v)", "v >= 0"),
                     new Definition("create unique index concurrently i on t (u)", "u >= 0"),
                     new Definition(
+                            "create index concurrently i on t (v) include (u)",
+                            "v >= 0 and u % 2 = 0"),
+                    new Definition(
+                            "create unique index concurrently i on t (u) include (v)",
+                            "u >= 0 and v <> 3"),
+                    new Definition(
+                            "create unique index concurrently i on t ((-u)) include (v)",
+                            "-u <= 0 and v <> 3"),
+                    new Definition(
                             "create index concurrently i on t ((v + u)) where v < 5",
                             "v + u >= 0 and v < 5"),
                     new Definition(

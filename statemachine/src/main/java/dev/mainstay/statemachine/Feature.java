@@ -122,6 +122,8 @@ public enum Feature {
     /// A subscription stores the publisher's LSN at which its worker stops.
     SUBSCRIPTION_LIMITS(4, "a subscription with upto_lsn"),
 
+    /// The entries of a btree hold the values of its INCLUDE columns.
+    INCLUDED_VALUES(4, "an index that stores its INCLUDE columns"),
     /// The setting `ha.archive_verify_interval`.
     ARCHIVE_VERIFICATION(4, "ha.archive_verify_interval"),
 

@@ -4,6 +4,7 @@ import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An index. The primary index of a table holds the rows themselves. A table without a primary key
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param exclusionOperators the operator of each part if the index enforces an exclusion
 ///   constraint, else empty
 /// @param hasRecords whether the index records the entries that it made for each row
+/// @param storedFrom see [#storedColumns]: the position of the first one among the parts and then
+///   the included columns, from 1; 0 if the entries store none
 @Copyable
 public record Index(
         int oid,
@@ -37,7 +40,8 @@ public record Index(
         boolean isDeferrable,
         List<Map<String, String>> classOptions,
         List<Integer> exclusionOperators,
-        boolean hasRecords)
+        boolean hasRecords,
+        int storedFrom)
         implements IndexBuilder.With {
 
     public Index {
@@ -51,7 +55,7 @@ public record Index(
     public static Index of(int oid) {
         return new Index(
                 oid, "", oid, List.of(), List.of(), false, false, true, null, true, true, "btree",
-                Map.of(), false, List.of(), List.of(), false);
+                Map.of(), false, List.of(), List.of(), false, 0);
     }
 
     /// Returns whether the index has one entry for each row, in the order of its columns. Every
@@ -76,6 +80,17 @@ public record Index(
             count++;
         }
         return count;
+    }
+
+    /// Returns the columns whose values an entry may hold beside its key: the included ones, and
+    /// those of the parts that cannot be read from the key.
+    public List<Integer> storedColumns() {
+        return storedFrom == 0 || holdsRows()
+                ? List.of()
+                : Stream.concat(parts.stream().map(Part::column), included.stream())
+                        .skip(storedFrom - 1L)
+                        .filter(column -> column != 0)
+                        .toList();
     }
 
     public boolean hasExpressions() {
@@ -150,6 +165,7 @@ public record Index(
                 false,
                 List.of(),
                 List.of(),
-                false);
+                false,
+                0);
     }
 }

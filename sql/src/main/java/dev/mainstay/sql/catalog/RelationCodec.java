@@ -231,7 +231,9 @@ final class RelationCodec {
                 .list(index.classOptions(), CatalogFieldWriter::texts)
                 .numbers(index.exclusionOperators())
                 .since(Feature.ENTRY_RECORDS)
-                .flag(index.hasRecords());
+                .flag(index.hasRecords())
+                .since(Feature.INCLUDED_VALUES)
+                .number(index.storedFrom());
     }
 
     private static Index index(CatalogFieldReader from) {
@@ -252,7 +254,8 @@ final class RelationCodec {
                 from.flag(),
                 from.list(CatalogFieldReader::texts),
                 from.numbers(),
-                from.flag());
+                from.flag(),
+                from.number());
     }
 
     private static boolean isTextSearchKey(int type) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.sql.row.KeyDecoder;
 import dev.mainstay.statemachine.Feature;
 
 /// Chooses the storage number and the form of the entries of an index that is to be built.
@@ -13,7 +14,31 @@ public final class IndexStorage {
     /// member can maintain.
     public static Index withNew(Index index, int number, DdlStatement ddl) {
         return index.withStorage(number)
-                .withHasRecords(ddl.allows(Feature.ENTRY_RECORDS) && index.isComputed());
+                .withHasRecords(ddl.allows(Feature.ENTRY_RECORDS) && index.isComputed())
+                .withStoredFrom(storedFrom(index, ddl));
+    }
+
+    private static int storedFrom(Index index, DdlStatement ddl) {
+        if (index.included().isEmpty()
+                || !index.isBtree()
+                || index.holdsRows()
+                || !ddl.allows(Feature.INCLUDED_VALUES)) {
+            return 0;
+        }
+        return 1
+                + (int)
+                        index.parts().stream()
+                                .takeWhile(part ->
+                                        KeyDecoder.of(
+                                                        part.collator()
+                                                                .applyTo(
+                                                                        ddl.view()
+                                                                                .requireBaseType(
+                                                                                        part
+                                                                                                .type())),
+                                                        part.keyVersion())
+                                                != null)
+                                .count();
     }
 
     /// Returns the index with the newest key version in its outdated columns, under the same

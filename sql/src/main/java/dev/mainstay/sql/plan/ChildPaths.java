@@ -41,6 +41,10 @@ final class ChildPaths {
     /// those that it uses.
     private static final int EARLY_LOCKS_MAX = 16;
 
+    /// A child that a nested loop scans without an index counts so many times, because the loop is
+    /// quadratic if it has more rows than estimated.
+    private static final double RESCAN_RISK = 4;
+
     private final QueryLevel level;
     private final TablePaths tablePaths;
     private final UsefulOrders useful;
@@ -437,7 +441,10 @@ final class ChildPaths {
         for (var part : parts) {
             var cost = part.path().cost();
             boolean isFiltered = part.path().requiredOuter() != outer;
-            double own = cost.total() + (isFiltered ? cost.rows() * Costs.of(conditions) : 0);
+            double own =
+                    isFiltered
+                            ? RESCAN_RISK * (cost.total() + cost.rows() * Costs.of(conditions))
+                            : cost.total();
             startup += cost.startup() * share;
             total += own * share;
             rows += cost.rows() * share * (isFiltered ? passing : 1);

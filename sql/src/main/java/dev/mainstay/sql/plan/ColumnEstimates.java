@@ -133,6 +133,10 @@ final class ColumnEstimates {
         return level.bits(expression) == 0;
     }
 
+    boolean areOfOneRow(Expr one, Expr other) {
+        return level.bits(one) == level.bits(other);
+    }
+
     /// Records that the column is compared with a value that the planner does not know.
     void noteUnknownValue(Expr expression) {
         var known = column(expression);

@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ofIndex the index's leading columns, up to the first one whose keys cannot be decoded
 /// @param ofRowKey the same for the primary key, by which each entry names its row
-public record EntryColumns(List<Column> ofIndex, List<Column> ofRowKey) {
+/// @param stored the attribute numbers of the columns beside the key
+public record EntryColumns(List<Column> ofIndex, List<Column> ofRowKey, List<Integer> stored) {
 
     /// @param attribute the table's column, or 0 if the key holds an expression
     public record Column(int attribute, PgType type, KeyDecoder decoder, boolean isDescending) {}
 
     public static EntryColumns of(Relation table, Index index, CatalogView catalog) {
         return new EntryColumns(
-                leading(table, index, catalog), leading(table, table.rowIndex(), catalog));
+                leading(table, index, catalog),
+                leading(table, table.rowIndex(), catalog),
+                index.storedColumns());
     }
 
     private static List<Column> leading(
@@ -48,7 +51,8 @@ public record EntryColumns(List<Column> ofIndex, List<Column> ofRowKey) {
     boolean has(int attribute) {
         return attribute == Plan.ROW_KEY
                 || position(ofIndex, attribute) >= 0
-                || position(ofRowKey, attribute) >= 0;
+                || position(ofRowKey, attribute) >= 0
+                || stored.contains(attribute);
     }
 
     /// Returns the position of a table's column among `columns`, or -1.

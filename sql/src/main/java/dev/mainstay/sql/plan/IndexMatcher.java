@@ -11,6 +11,7 @@ import dev.mainstay.sql.plan.tree.IndexCondition.Strategy;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,7 +29,7 @@ final class IndexMatcher {
     private static final int SKIPS_MAX = 2;
 
     /// A column is skipped only if the table has at least so many rows for each of its values.
-    private static final int ROWS_PER_SKIP_MIN = 20;
+    private static final int ROWS_PER_SKIP_MIN = Thresholds.of(20, 1);
 
     private final IndexExpressions source;
     private final Index index;

@@ -251,6 +251,10 @@ final class Selectivity {
         }
         double a = estimates.distinct(left);
         double b = estimates.distinct(right);
+        if (estimates.areOfOneRow(left, right)) {
+            // Columns of one row are compared because they are related.
+            return Math.max(DEFAULT_EQUAL, 1 / Math.max(a, b));
+        }
         return (1 - estimates.knownNulls(left))
                 * (1 - estimates.knownNulls(right))
                 / Math.max(1, Math.max(a, b));

@@ -21,11 +21,33 @@ final class EntryProjection {
 
     private final @Nullable Object[] output;
 
+    /// Null if the scan cannot use the included values.
+    private final @Nullable IncludedValues included;
+
+    /// For each column of the output that only the included values have, its position among them;
+    /// else -1.
+    private final int[] includedPositions;
+
+    private final boolean needsIncluded;
+
     /// The leading columns of a key, each with its position in the output or -1.
     private record KeyColumns(List<EntryColumns.Column> columns, int[] targets) {}
 
     /// @param rows the table's storage number
-    EntryProjection(EntryColumns available, int rows, int[] wanted) {
+    EntryProjection(
+            EntryColumns available, @Nullable IncludedValues included, int rows, int[] wanted) {
+        this.included = included;
+        includedPositions =
+                Arrays.stream(wanted)
+                        .map(column ->
+                                EntryColumns.position(available.ofIndex(), column) < 0
+                                                && EntryColumns.position(
+                                                                available.ofRowKey(), column)
+                                                        < 0
+                                        ? available.stored().indexOf(column)
+                                        : -1)
+                        .toArray();
+        needsIncluded = Arrays.stream(includedPositions).anyMatch(position -> position >= 0);
         this.rows = rows;
         output = new @Nullable Object[wanted.length];
         ofIndex = columns(available.ofIndex(), wanted);
@@ -47,8 +69,20 @@ final class EntryProjection {
         return new KeyColumns(columns, Arrays.copyOf(targets, count));
     }
 
-    /// Decodes an entry. The returned array is reused for the next entry.
-    @Nullable Object[] of(byte[] key, byte[] value, int offset) {
+    /// Decodes an entry, or returns null if it lacks its included values. The returned array is
+    /// reused for the next entry.
+    @Nullable Object @Nullable [] of(byte[] key, byte[] value, int offset) {
+        if (needsIncluded) {
+            int begin = IndexKeys.includedOffset(value, offset);
+            if (included == null || begin < 0) {
+                return null;
+            }
+            for (int i = 0; i < output.length; i++) {
+                if (includedPositions[i] >= 0) {
+                    output[i] = included.decode(value, begin, includedPositions[i]);
+                }
+            }
+        }
         source.begin(key, TableLayout.PREFIX_BYTES);
         decode(ofIndex);
         if (ofRowKey.targets.length > 0) {

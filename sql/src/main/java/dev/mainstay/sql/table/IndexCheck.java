@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.StoredValue;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,7 @@ final class IndexCheck {
         }
         if (records == null || isComplete) {
             for (var entry : builder.entries(key, row)) {
-                if (isStored(entry, key)) {
+                if (isStored(entry, key, row)) {
                     accounted += records == null ? 1 : 0;
                 } else if (isComplete) {
                     throw missing();
@@ -93,7 +94,7 @@ final class IndexCheck {
 
     private void checkRecord(EntryRecords.Listed listed, byte[] key, @Nullable Object[] row) {
         for (var entry : listed.entries()) {
-            if (!isStored(entry, key)
+            if (!isStored(entry, key, row)
                     || (index.isBtree()
                             && !builder.keys().hasPlainColumnsOf(entry.key(), at -> row[at]))) {
                 throw corrupt("index \"%s\" lacks an entry that it has recorded for a row");
@@ -102,14 +103,31 @@ final class IndexCheck {
         accounted += listed.chunks() + listed.entries().size();
     }
 
-    private boolean isStored(IndexKeys.Entry entry, byte[] rowKey) {
+    private boolean isStored(IndexKeys.Entry entry, byte[] rowKey, @Nullable Object[] row) {
         execution.checkCancelled();
         var stored = source.get(entry.key());
         return stored != null
                 && Arrays.equals(
                         rowKey,
                         IndexKeys.rowKey(
-                                table.storage(), entry.key(), stored.value(), stored.offset()));
+                                table.storage(), entry.key(), stored.value(), stored.offset()))
+                && hasValuesOf(stored, row);
+    }
+
+    private boolean hasValuesOf(StoredValue entry, @Nullable Object[] row) {
+        var included = builder.keys().included();
+        int offset = IndexKeys.includedOffset(entry.value(), entry.offset());
+        // The bytes may differ if the row has a large value, or a value in an older form.
+        return included == null
+                || offset < 0
+                || Arrays.equals(
+                        included.encode(row),
+                        Arrays.copyOfRange(entry.value(), offset, entry.value().length))
+                || IntStream.range(0, included.columns().size())
+                        .allMatch(i ->
+                                TableLayout.isSame(
+                                        included.decode(entry.value(), offset, i),
+                                        row[included.columns().get(i) - 1]));
     }
 
     private void checkNoOtherKeys() {

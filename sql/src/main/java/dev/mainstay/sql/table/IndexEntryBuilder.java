@@ -72,7 +72,8 @@ final class IndexEntryBuilder {
                 return true;
             }
         }
-        return rule != null && reads(rule.predicate(), position);
+        return (keys.included() != null && keys.included().columns().contains(position + 1))
+                || (rule != null && reads(rule.predicate(), position));
     }
 
     private static boolean reads(@Nullable Expr expression, int position) {
@@ -107,7 +108,7 @@ final class IndexEntryBuilder {
 
     /// Returns a row's entries in ascending order; none if a partial index leaves the row out.
     List<IndexKeys.Entry> entries(byte[] rowKey, @Nullable Object[] row) {
-        return covers(row) ? keys.entries(values(row), rowKey) : List.of();
+        return covers(row) ? keys.entries(values(row), rowKey, row) : List.of();
     }
 
     /// Returns the stored key of a unique entry with these values.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Index;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -28,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// In an index of another method than btree, a token of [TokenIndex] stands for the columns.
 ///
 /// An entry's value locates the row: either 1 and the row's key without its storage number, or 0
-/// and the length (four bytes) of the row's key at the end of the entry's key.
+/// and the length (four bytes) of the row's key at the end of the entry's key. [IncludedValues] may
+/// follow the second form. In front of them, the first form is 2, the length and the row's key.
 ///
 /// The [EntryRecords] of an index lie behind its entries, under the same storage number.
 public class IndexKeys {
 
     private static final int IN_KEY = 0;
     private static final int IN_VALUE = 1;
+    private static final int BEFORE_INCLUDED = 2;
 
     /// A key cannot be split, so it must fit into one command of the log.
     private static final int KEY_BYTES_MAX = 11 << 20;
@@ -45,8 +48,28 @@ public class IndexKeys {
     private final int storage;
     private final List<KeyEncoder> forms = new ArrayList<>();
     private final @Nullable TokenIndex tokens;
+    private final @Nullable IncludedValues included;
 
+    /// Creates the encoder of the keys alone.
     IndexKeys(Index index, int storage, IntFunction<PgType> typeOf) {
+        this(index, storage, typeOf, null);
+    }
+
+    /// Creates the encoder of a secondary index's entries.
+    IndexKeys(Relation table, Index index, IntFunction<PgType> typeOf) {
+        this(
+                index,
+                index.storage(),
+                typeOf,
+                index.storedColumns().isEmpty() ? null : new IncludedValues(table, index, typeOf));
+    }
+
+    private IndexKeys(
+            Index index,
+            int storage,
+            IntFunction<PgType> typeOf,
+            @Nullable IncludedValues included) {
+        this.included = included;
         this.index = index;
         this.storage = storage;
         tokens = index.isBtree() ? null : new TokenIndex(index, typeOf);
@@ -72,6 +95,11 @@ public class IndexKeys {
 
     public Index index() {
         return index;
+    }
+
+    /// Returns null if the entries hold no values.
+    @Nullable IncludedValues included() {
+        return included;
     }
 
     /// Returns null for a btree.
@@ -149,9 +177,10 @@ public class IndexKeys {
     }
 
     /// Returns the entries for the row with key `rowKey`, in ascending order.
-    List<Entry> entries(@Nullable Object[] values, byte[] rowKey) {
+    List<Entry> entries(@Nullable Object[] values, byte[] rowKey, @Nullable Object[] row) {
         if (tokens == null) {
-            return List.of(entry(values, rowKey));
+            var entry = entry(values, rowKey);
+            return List.of(included == null ? entry : entry.with(included.encode(row)));
         }
         if (!index.parts().stream().allMatch(part -> part.collator().isCurrent())) {
             throw otherCollatorVersion();
@@ -173,7 +202,7 @@ public class IndexKeys {
         return entries;
     }
 
-    /// Returns the entry of a btree for the row with key `rowKey`.
+    /// Returns the entry of a btree for the row with key `rowKey`, without [IncludedValues].
     Entry entry(@Nullable Object[] values, byte[] rowKey) {
         var suffix = TableLayout.suffix(rowKey);
         var sink = prefix(new KeyBuilder(), values, values.length);
@@ -217,11 +246,36 @@ public class IndexKeys {
     }
 
     /// An index entry. `isUnique`: no other row may have this key.
-    record Entry(byte[] key, byte[] value, boolean isUnique) {}
+    record Entry(byte[] key, byte[] value, boolean isUnique) {
+        private Entry with(byte[] included) {
+            if (included.length == 0) {
+                return this;
+            }
+            var sink =
+                    isUnique
+                            ? new KeyBuilder()
+                                    .int1(BEFORE_INCLUDED)
+                                    .int4(value.length - 1)
+                                    .raw(value, 1, value.length - 1)
+                            : new KeyBuilder().raw(value);
+            return new Entry(key, sink.raw(included).toByteArray(), isUnique);
+        }
+    }
+
+    /// Returns where the [IncludedValues] of a stored entry begin, or -1 if it has none.
+    static int includedOffset(byte[] value, int offset) {
+        int begin =
+                switch (value[offset]) {
+                    case IN_VALUE -> value.length;
+                    case IN_KEY -> offset + 1 + Integer.BYTES;
+                    default -> offset + 1 + Integer.BYTES + rowKeyLength(value, offset);
+                };
+        return begin < value.length ? begin : -1;
+    }
 
     /// Returns whether a stored value is that of a unique entry.
     static boolean isUniqueEntry(byte[] value, int offset) {
-        return value[offset] == IN_VALUE;
+        return value[offset] != IN_KEY;
     }
 
     /// Returns the key of the row that an entry points to.
@@ -231,6 +285,8 @@ public class IndexKeys {
         var sink = TableLayout.begin(new KeyBuilder(), rows);
         if (value[offset] == IN_VALUE) {
             sink.raw(value, offset + 1, value.length - offset - 1);
+        } else if (value[offset] == BEFORE_INCLUDED) {
+            sink.raw(value, offset + 1 + Integer.BYTES, rowKeyLength(value, offset));
         } else {
             int length = rowKeyLength(value, offset);
             sink.raw(key, key.length - length, length);
@@ -242,6 +298,8 @@ public class IndexKeys {
     static void beginAtRowKey(KeyDecoder.Source source, byte[] key, byte[] value, int offset) {
         if (value[offset] == IN_VALUE) {
             source.begin(value, offset + 1);
+        } else if (value[offset] == BEFORE_INCLUDED) {
+            source.begin(value, offset + 1 + Integer.BYTES);
         } else {
             source.begin(key, key.length - rowKeyLength(value, offset));
         }

@@ -77,6 +77,7 @@ final class IndexScan implements Rows {
                 use.isIndexOnly() || use.filter() != null
                         ? new EntryProjection(
                                 EntryColumns.of(layout.table(), keys.index(), execution.catalog()),
+                                source.convertsRows() ? null : keys.included(),
                                 layout.table().storage(),
                                 plan.columns())
                         : null;
@@ -125,8 +126,9 @@ final class IndexScan implements Rows {
 
     /// Returns the row that an entry of a secondary index stands for, or null if it fails a filter.
     private @Nullable Object @Nullable [] ofEntry(byte[] key, byte[] value, int offset) {
-        if (entryShape != null) {
-            @Nullable Object[] row = entryShape.of(key, value, offset);
+        @Nullable Object @Nullable [] row =
+                entryShape == null ? null : entryShape.of(key, value, offset);
+        if (row != null) {
             if (plan.entries().isIndexOnly()) {
                 // Every entry of a valid index has its row.
                 return filtered(row);
@@ -140,9 +142,14 @@ final class IndexScan implements Rows {
             return removed();
         }
         var stored = source.get(rowKey);
-        return stored == null || (mayBeStale && !standsFor(key, rowKey, stored))
-                ? null
-                : filtered(shape.of(rowKey, stored));
+        if (stored == null || (mayBeStale && !standsFor(key, rowKey, stored))) {
+            return null;
+        }
+        @Nullable Object[] fetched = shape.of(rowKey, stored);
+        boolean isUntested = row == null && plan.entries().filter() != null;
+        return isUntested && !entryFilter.isTrue(shape.complete(fetched), Evaluator.NO_ROW)
+                ? removed()
+                : filtered(fetched);
     }
 
     /// Returns whether the scan takes a row at an entry that may be stale. The row must come once,

@@ -370,11 +370,18 @@ public final class IndexValidation implements AutoCloseable {
             }
         }
 
-        /// Queues the entries of a row that the index lacks.
+        /// Queues the entries of a row that the index lacks, or has with another value.
         private void checkPresent(byte[] key, byte[] row, InvalidIndex entries) {
             for (var entry : entries(key, row, entries)) {
                 var record = now.record(entry.key());
-                if (record == null || !Arrays.equals(key, rowOf(entry.key(), record))) {
+                if (record == null
+                        || !Arrays.equals(
+                                entry.value(),
+                                0,
+                                entry.value().length,
+                                record,
+                                VersionRecords.SQL_HEADER,
+                                record.length)) {
                     add(
                             new Repair(
                                     entry.key(),

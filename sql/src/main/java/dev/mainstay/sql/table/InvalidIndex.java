@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// These rules let [IndexValidation] correct the index beside the writers:
 ///
 /// - A writer stores a row's non-unique entries, and its record, with every version of the row.
+/// - A writer stores a unique entry with every version too, if it may have [IncludedValues].
 /// - A row gains or loses a unique key only under the lock of that key. A unique entry counts only
 ///   if its row really has the key.
 /// - A record may describe an earlier version of its row, or a row that is gone. But it always
@@ -81,7 +82,8 @@ final class InvalidIndex implements IndexWriter {
         for (var old : take(key, before)) {
             if (kept.contains(Key.wrap(old.key()))) {
                 // A record may list a key that another row has taken over.
-                keepsKey = old.isUnique() && !index.hasRecords();
+                keepsKey =
+                        old.isUnique() && !index.hasRecords() && builder.keys().included() == null;
             } else {
                 remove(old, key);
             }
@@ -179,6 +181,11 @@ final class InvalidIndex implements IndexWriter {
         if (named != null && stored.rowWith(named, unique) != null) {
             if (row != null && !Arrays.equals(named, candidate)) {
                 throw violations.duplicateInBuild(builder.keys().index(), builder.values(row));
+            }
+            if (builder.keys().included() != null) {
+                // The values may be those of an earlier version, and an entry without any is always
+                // right.
+                transaction.put(unique, IndexKeys.value(TableLayout.suffix(named), true));
             }
         } else if (row != null) {
             transaction.put(unique, builder.keys().entry(builder.values(row), candidate).value());

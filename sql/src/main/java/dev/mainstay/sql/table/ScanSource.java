@@ -170,6 +170,11 @@ final class ScanSource {
         };
     }
 
+    /// Returns whether the rows were written with other types than those of [#layout].
+    boolean convertsRows() {
+        return written != null;
+    }
+
     /// Returns the decoder of the stored rows, whose values have the types of [#layout].
     RowFormat format() {
         return written == null ? layout.codec() : new ConvertedRows(written);

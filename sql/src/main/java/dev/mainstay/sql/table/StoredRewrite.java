@@ -135,7 +135,7 @@ public final class StoredRewrite implements TableRewrite {
         try (var execution = execution(context)) {
             var layout = tables.layout(table, execution);
             var rules = context.env().engine().tableRules().of(table);
-            var keys = new IndexKeys(index, index.storage(), execution::type);
+            var keys = new IndexKeys(table, index, execution::type);
             var transaction = context.transaction();
             boolean isOfSnapshot = !index.isValid();
             var entries = new IndexEntryBuilder(keys, rules, execution);
@@ -166,7 +166,7 @@ public final class StoredRewrite implements TableRewrite {
     public void checkExclusion(Context context, Relation table, Index index) {
         try (var execution = execution(context)) {
             var rules = context.env().engine().tableRules().of(table);
-            var keys = new IndexKeys(index, index.storage(), execution::type);
+            var keys = new IndexKeys(table, index, execution::type);
             var entries = new IndexEntryBuilder(keys, rules, execution);
             var queue = new KeyRechecks(tables.foreignKeys(execution));
             var check =

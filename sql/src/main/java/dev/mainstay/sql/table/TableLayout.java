@@ -64,7 +64,7 @@ public final class TableLayout {
                                 ? new EtcdKeys(index, typeOf)
                                 : new IndexKeys(index, table.storage(), typeOf);
             } else if (index.isReady()) {
-                secondary.add(new IndexKeys(index, index.storage(), typeOf));
+                secondary.add(new IndexKeys(table, index, typeOf));
             }
         }
         primary = first;

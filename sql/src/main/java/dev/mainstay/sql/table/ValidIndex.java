@@ -52,7 +52,7 @@ final class ValidIndex implements IndexWriter {
             return;
         }
         @Nullable Object[] values = builder.values(row);
-        var entries = keys.entries(values, key);
+        var entries = keys.entries(values, key, row);
         for (var entry : entries) {
             Interrupts.check();
             var known = old == null ? null : old.remove(Key.wrap(entry.key()));
@@ -61,7 +61,10 @@ final class ValidIndex implements IndexWriter {
             } else if (known == null && keys.index().isDeferrable()) {
                 deferrable.queueCheck(keys, values);
             }
-            if (known == null || !Arrays.equals(known.value(), entry.value())) {
+            // `known` does not show which included values the stored entry has.
+            if (known == null
+                    || keys.included() != null
+                    || !Arrays.equals(known.value(), entry.value())) {
                 transaction.put(entry.key(), entry.value());
             }
         }

@@ -258,7 +258,8 @@ public final class SampleCatalog {
                             false,
                             List.of(),
                             List.of(),
-                            hasRecords && where != null));
+                            hasRecords && where != null,
+                            0));
             return this;
         }
 

@@ -220,6 +220,7 @@ public final class ConcurrentIndexes {
                 original.withStorage(copy.storage())
                         .withParts(copy.parts())
                         .withHasRecords(copy.hasRecords())
+                        .withStoredFrom(copy.storedFrom())
                         .withIsReady(true)
                         .withIsValid(true);
         var old =

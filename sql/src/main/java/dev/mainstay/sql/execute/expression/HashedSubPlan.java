@@ -17,35 +17,23 @@ final class HashedSubPlan implements Evaluator {
     /// because a spilled key costs a read for each lookup.
     private static final int WORK_FACTOR = 8;
 
-    private final SubPlanRows rows;
+    private final Table table;
     private final Evaluator[] keys;
-    private final PlaceholderEvaluator subqueryRow = new PlaceholderEvaluator();
-    private final Evaluator[] columns;
-    private final KeySet table;
-
-    /// The rows that contain a NULL, which can make the result NULL.
-    private final KeySet withNulls;
-
     private final @Nullable Object[] key;
 
-    private HashedSubPlan(Expr.SubPlan subPlan, List<Pair> pairs, ExpressionCompiler compiler) {
-        int count = pairs.size();
-        rows = new SubPlanRows(subPlan, compiler);
+    /// The key under which all copies of the expression, such as those in the scans of partitions,
+    /// find one table.
+    private record SharedTable(int plan) {}
 
-        keys = new Evaluator[count];
-        columns = new Evaluator[count];
-        var equalities = new HashableEquality[count];
-        key = new @Nullable Object[count];
-        for (int i = 0; i < count; i++) {
-            keys[i] = compiler.compile(pairs.get(i).value());
-            columns[i] = compiler.compileTest(subqueryRow, pairs.get(i).column());
-            equalities[i] = HashableEquality.of(pairs.get(i).operator(), compiler::type);
-        }
-        long limit = WORK_FACTOR * compiler.execution.memory().work();
-        table = new KeySet(equalities, limit);
-        withNulls = new KeySet(equalities, limit);
-        compiler.execution.onClose(table::close);
-        compiler.execution.onClose(withNulls::close);
+    private HashedSubPlan(Expr.SubPlan subPlan, List<Pair> pairs, ExpressionCompiler compiler) {
+        assert subPlan.arguments().isEmpty() : subPlan;
+        table =
+                compiler.execution.shared(
+                        new SharedTable(subPlan.plan()),
+                        Table.class,
+                        () -> new Table(subPlan, pairs, compiler));
+        keys = compiler.compile(pairs.stream().map(Pair::value).toList());
+        key = new @Nullable Object[keys.length];
     }
 
     /// `value = column`, where `column` is a column of the subquery or a cast of one.
@@ -83,10 +71,10 @@ final class HashedSubPlan implements Evaluator {
 
     @Override
     public @Nullable Object value(@Nullable Object[] left, @Nullable Object[] right) {
-        if (rows.isStale(left, right)) {
-            fill();
+        if (table.rows.isStale(left, right)) {
+            table.fill();
         }
-        if (table.isEmpty() && withNulls.isEmpty()) {
+        if (table.complete.isEmpty() && table.withNulls.isEmpty()) {
             return false;
         }
         boolean hasNull = false;
@@ -94,26 +82,54 @@ final class HashedSubPlan implements Evaluator {
             key[i] = keys[i].value(left, right);
             hasNull |= key[i] == null;
         }
-        if (!hasNull && table.contains(key)) {
+        if (!hasNull && table.complete.contains(key)) {
             return true;
         }
-        boolean isUnknown = withNulls.mayContain(key) || (hasNull && table.mayContain(key));
+        boolean isUnknown =
+                table.withNulls.mayContain(key) || (hasNull && table.complete.mayContain(key));
         return isUnknown ? null : false;
     }
 
-    private void fill() {
-        table.close();
-        withNulls.close();
-        var found = rows.begin();
-        @Nullable Object[] values = new @Nullable Object[columns.length];
-        for (var row = found.next(); row != null; row = found.next()) {
-            boolean hasNull = false;
-            subqueryRow.content = row;
+    /// The subquery's rows.
+    private static final class Table {
+        final SubPlanRows rows;
+        final KeySet complete;
+
+        /// The rows that contain a NULL, which can make the result NULL.
+        final KeySet withNulls;
+
+        private final PlaceholderEvaluator subqueryRow = new PlaceholderEvaluator();
+        private final Evaluator[] columns;
+
+        Table(Expr.SubPlan subPlan, List<Pair> pairs, ExpressionCompiler compiler) {
+            rows = new SubPlanRows(subPlan, compiler);
+            columns = new Evaluator[pairs.size()];
+            var equalities = new HashableEquality[columns.length];
             for (int i = 0; i < columns.length; i++) {
-                values[i] = columns[i].value(Evaluator.NO_ROW, Evaluator.NO_ROW);
-                hasNull |= values[i] == null;
+                columns[i] = compiler.compileTest(subqueryRow, pairs.get(i).column());
+                equalities[i] = HashableEquality.of(pairs.get(i).operator(), compiler::type);
             }
-            (hasNull ? withNulls : table).add(values);
+            long limit = WORK_FACTOR * compiler.execution.memory().work();
+            complete = new KeySet(equalities, limit);
+            withNulls = new KeySet(equalities, limit);
+            compiler.execution.onClose(complete::close);
+            compiler.execution.onClose(withNulls::close);
+        }
+
+        void fill() {
+            complete.close();
+            withNulls.close();
+            var found = rows.begin();
+            @Nullable Object[] values = new @Nullable Object[columns.length];
+            for (var row = found.next(); row != null; row = found.next()) {
+                boolean hasNull = false;
+                subqueryRow.content = row;
+                for (int i = 0; i < columns.length; i++) {
+                    values[i] = columns[i].value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+                    hasNull |= values[i] == null;
+                }
+                (hasNull ? withNulls : complete).add(values);
+            }
         }
     }
 }

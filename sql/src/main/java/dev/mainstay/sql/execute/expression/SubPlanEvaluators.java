@@ -19,6 +19,18 @@ final class SubPlanEvaluators {
     /// The key under which all uses of an uncorrelated subquery find its one result.
     private record Uncorrelated(int plan) {}
 
+    /// The key under which all uses of an EXISTS with an alternative find their [Runs].
+    private record Alternatives(int plan) {}
+
+    private static final class Runs {
+        final int stateVersion;
+        long count;
+
+        Runs(int stateVersion) {
+            this.stateVersion = stateVersion;
+        }
+    }
+
     /// A subquery without arguments runs once, wherever the plan has copied it to. The recheck of a
     /// locked row must see the same result as the scan, also of `random()` or SKIP LOCKED.
     static Evaluator compile(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
@@ -52,11 +64,14 @@ final class SubPlanEvaluators {
         }
         var hashed = compiler.compile(alternative.hashed());
         var env = compiler.execution.env();
-        int stateVersion = env.stateVersion();
-        long[] runs = {0};
+        var runs =
+                compiler.execution.shared(
+                        new Alternatives(subPlan.plan()),
+                        Runs.class,
+                        () -> new Runs(env.stateVersion()));
         // The hash table is filled once, so it answers only under the first role and settings.
         return (left, right) ->
-                runs[0]++ < alternative.runs() || env.stateVersion() != stateVersion
+                runs.count++ < alternative.runs() || env.stateVersion() != runs.stateVersion
                         ? correlated.value(left, right)
                         : (Object) hashed.isTrue(left, right);
     }

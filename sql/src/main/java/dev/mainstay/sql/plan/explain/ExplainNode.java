@@ -83,7 +83,8 @@ final class ExplainNode {
     ///
     /// @param showsZero whether a filter that has removed no row has a count too
     Map<String, Object> fields(ActualFigures.@Nullable Source measured, boolean showsZero) {
-        if (measured == null) {
+        // A Hash node has the plan of its input, whose node shows the notes.
+        if (measured == null || title.equals("Hash")) {
             return details;
         }
         var notes = notes(measured);
