@@ -50,6 +50,11 @@ final class PlanRound {
                 command("begin");
                 compareWork(expand("$write", ""));
                 command("rollback");
+            } else if (dice.percent(10)) {
+                var prepare = expand("$prepare", "");
+                command(prepare);
+                query(expand("execute p(‹1999›) /* ", "") + prepare + " */");
+                command("deallocate p");
             } else {
                 query(expand("$query", ""));
             }
@@ -104,7 +109,7 @@ final class PlanRound {
         assertThat(outcome.verdict())
                 .as("seed %d: %s: %s", seed, sql, outcome)
                 .isEqualTo(Verdict.SAME_RESULT);
-        if (!List.of("begin", "rollback").contains(sql)) {
+        if (!sql.matches("begin|rollback|deallocate p|prepare .*")) {
             script.add(sql);
         }
     }

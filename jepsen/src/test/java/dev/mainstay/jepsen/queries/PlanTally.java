@@ -15,9 +15,6 @@ final class PlanTally {
 
     private static final int ROWS_MIN = 1000;
 
-    /// More work than reading all tables ten times.
-    private static final int QUADRATIC_ROWS = 250_000;
-
     private record Finding(long seed, String sql, PlanWork theirs, PlanWork ours) {
         String report() {
             return "-- seed %d: %d rows, in PostgreSQL %d\n%s;\n/*\n%s\n\nPostgreSQL:\n%s\n*/\n"
@@ -44,7 +41,7 @@ final class PlanTally {
             costly.add(new Finding(seed, sql, theirs, ours));
         }
         costlyInPostgres += isCostly(theirs, ours) ? 1 : 0;
-        return Math.max(theirs.rows(), ours.rows()) < QUADRATIC_ROWS;
+        return Math.max(theirs.rows(), ours.rows()) < PlanWork.QUADRATIC;
     }
 
     private static boolean isCostly(PlanWork work, PlanWork other) {
@@ -69,7 +66,7 @@ final class PlanTally {
     }
 
     double shareOfQuadratic() {
-        return (double) costly.stream().filter(one -> one.ours.rows() >= QUADRATIC_ROWS).count()
+        return (double) costly.stream().filter(one -> one.ours.rows() >= PlanWork.QUADRATIC).count()
                 / statements;
     }
 

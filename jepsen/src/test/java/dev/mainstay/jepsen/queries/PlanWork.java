@@ -7,9 +7,10 @@ import java.util.regex.Pattern;
 /// The work of a plan, from the text of EXPLAIN ANALYZE: the rows that its scans and joins have
 /// produced or removed, and one for each time that they were started.
 ///
-/// @param rows [#TIMED_OUT] if the statement was cancelled
+/// @param rows [#QUADRATIC] if the statement was cancelled
 record PlanWork(long rows, List<String> plan) {
-    static final long TIMED_OUT = 1_000_000_000;
+    /// More work than reading all tables ten times.
+    static final long QUADRATIC = 250_000;
 
     private static final Pattern STEP =
             Pattern.compile("(.*)\\(actual rows=(\\d+) loops=(\\d+)\\)");
@@ -21,7 +22,7 @@ record PlanWork(long rows, List<String> plan) {
         if (!explained.error().isEmpty()) {
             // The comparison of the answers reports any other error.
             return new PlanWork(
-                    Servers.state(explained).equals("57014") ? TIMED_OUT : 0,
+                    Servers.state(explained).equals("57014") ? QUADRATIC : 0,
                     List.of(explained.error().toString()));
         }
         long rows = 0;

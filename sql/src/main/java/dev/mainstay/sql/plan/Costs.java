@@ -71,6 +71,10 @@ final class Costs {
 
     private static void add(Expr expression, double[] sum) {
         switch (expression) {
+            // Such a subquery runs once, not for each row.
+            case Expr.SubPlan once
+                    when once.arguments().isEmpty() && (once.test() == null || once.isHashed()) ->
+                    sum[0] += once.isHashed() ? 2 * OPERATOR : 0;
             case Expr _ when isExpensive(expression) -> sum[0] += 100 * OPERATOR;
             case Expr.FunctionCall _,
                     Expr.OperatorCall _,

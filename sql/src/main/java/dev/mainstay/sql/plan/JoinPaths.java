@@ -20,6 +20,10 @@ final class JoinPaths {
     /// estimates are often wrong.
     private static final double LOOP_ROWS_MIN = 30;
 
+    /// The comparisons of such a loop count so many times. Under a LIMIT it is quadratic if matches
+    /// are rarer than estimated.
+    private static final double LOOP_RISK = 4;
+
     private final JoinGraph graph;
     private final JoinRules rules;
     private final Selectivity selectivity;
@@ -300,12 +304,14 @@ final class JoinPaths {
         double outerRows = Math.max(1, left.cost().rows());
         double again = isStored ? inner.cost().rows() * Costs.OPERATOR : inner.cost().total();
         double innerRows = Math.max(1, inner.cost().rows());
+        double risk = 1;
         if (task.keys() > 0 && !LoopCaching.isSingle(left) && !isLookup) {
             // A hash table costs little more, and does not suffer if there are more rows.
             outerRows = Math.max(LOOP_ROWS_MIN, outerRows);
             innerRows = Math.max(LOOP_ROWS_MIN, innerRows);
+            risk = LOOP_RISK;
         }
-        double pairs = outerRows * innerRows;
+        double pairs = outerRows * innerRows * risk;
 
         // Without a condition left to check, the first right row decides.
         double scannedFraction = !endsEarly ? 1 : on.isEmpty() ? Math.min(0.5, 1 / innerRows) : 0.5;
