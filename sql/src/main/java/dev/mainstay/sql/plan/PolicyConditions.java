@@ -49,6 +49,7 @@ final class PolicyConditions {
                 entry,
                 _ ->
                         written.stream()
+                                .distinct()
                                 .map(preprocessor(entry))
                                 .flatMap(condition ->
                                         Simplifier.conjuncts(OrFactoring.factor(condition))

@@ -23,6 +23,7 @@ import dev.mainstay.sql.query.TableUses;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,6 +134,10 @@ public final class PolicyRewrite {
         private final List<Policy> policies;
         private final int asOwnerOf;
 
+        /// The conditions by their text. A policy for all commands then filters an UPDATE once, not
+        /// twice.
+        private final Map<String, Expr> analyzed = new HashMap<>();
+
         Guard(Relation table, @Nullable Relation past, List<Policy> policies, int asOwnerOf) {
             this.table = table;
             this.past = past;
@@ -234,7 +239,9 @@ public final class PolicyRewrite {
                 if (sql != null
                         && policy.isPermissive() == isPermissive
                         && (policy.command() == command || policy.command() == PolicyCommand.ALL)) {
-                    conditions.put(policy.name(), analyze(policy, sql));
+                    conditions.put(
+                            policy.name(),
+                            analyzed.computeIfAbsent(sql, _ -> analyze(policy, sql)));
                 }
             }
             return conditions;
