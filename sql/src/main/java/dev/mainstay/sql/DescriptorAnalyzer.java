@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.plan.Planner;
@@ -21,7 +22,6 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.service.DomainConstraints;
 import dev.mainstay.sql.service.TableRules;
-import dev.mainstay.sql.table.LargeValues;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -90,7 +90,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
         // opens nothing.
         var memory = new StatementMemory(0, Runtime.getRuntime().maxMemory() / 8);
         var test =
-                LargeValues.compile(
+                Evaluators.compile(
                         condition,
                         new Execution(env, null, tables, new @Nullable Object[0], memory));
         return row -> test.isTrue(row, Evaluator.NO_ROW);

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.CheckKind;
@@ -47,11 +48,11 @@ final class ConflictAction {
         this.execution = execution;
         transaction = execution.transaction();
 
-        values = LargeValues.compile(plan.values(), execution);
+        values = Evaluators.compile(plan.values(), execution);
         isConditionLeakproof =
                 plan.condition() == null || SecurityBarriers.isSafeBeforeBarrier(plan.condition());
         condition =
-                plan.condition() == null ? null : LargeValues.compile(plan.condition(), execution);
+                plan.condition() == null ? null : Evaluators.compile(plan.condition(), execution);
     }
 
     private Arbiters arbiters(ResultTable table) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
@@ -32,13 +33,13 @@ final class IndexEntryBuilder {
             columns[i] = parts.get(i).column();
             var expression = rule == null ? null : rule.parts().get(i);
             if (expression != null) {
-                expressions[i] = LargeValues.compile(expression, execution);
+                expressions[i] = Evaluators.compile(expression, execution);
             } else if (columns[i] == 0) {
                 throw new AssertionError("no rule for index " + keys.index().name());
             }
         }
         var condition = rule == null ? null : rule.predicate();
-        predicate = condition == null ? null : LargeValues.compile(condition, execution);
+        predicate = condition == null ? null : Evaluators.compile(condition, execution);
     }
 
     IndexKeys keys() {

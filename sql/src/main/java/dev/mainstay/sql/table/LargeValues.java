@@ -1,8 +1,5 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -10,13 +7,11 @@ import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads [LargeValue]s for statements. A row that is locked, rewritten or indexed keeps these
-/// references in place of its values, so an expression over such a row must be compiled by
-/// [#compile]. Scans return only values.
+/// references in place of its values, and an evaluator reads those that it reaches.
 public final class LargeValues {
 
     private LargeValues() {}
@@ -43,26 +38,6 @@ public final class LargeValues {
             var version = view.history().firstWrittenAfter(Key.wrap(key), 0);
             return version == null ? null : ByteBuffer.wrap(version.value());
         }
-    }
-
-    /// Compiles an expression whose first input is a table's row with references. The expression
-    /// reads only the large values that it uses.
-    public static Evaluator compile(Expr expression, Execution execution) {
-        if (expression instanceof Expr.Slot slot && slot.input() == 0) {
-            return (row, _) -> LargeValue.resolve(row[slot.column()]);
-        }
-        var evaluator = Evaluators.compile(expression, execution);
-        return (row, other) ->
-                evaluator.value(
-                        LargeValue.resolve(row, column -> uses(expression, 0, column)), other);
-    }
-
-    static Evaluator[] compile(List<Expr> expressions, Execution execution) {
-        var evaluators = new Evaluator[expressions.size()];
-        for (int i = 0; i < evaluators.length; i++) {
-            evaluators[i] = compile(expressions.get(i), execution);
-        }
-        return evaluators;
     }
 
     /// Returns whether an assignment only hands on the column's large value, as `SET v =

@@ -54,7 +54,7 @@ final class ModifiedRows implements Rows {
         transaction = execution.transaction();
         input = openInput();
         values = Evaluators.compile(plan.values(), execution);
-        returning = LargeValues.compile(plan.returning(), execution);
+        returning = Evaluators.compile(plan.returning(), execution);
         lastWrite = LastWrite.of(execution);
         withSystemColumns = lastWrite.forReturning(plan);
         boolean isInsert = plan.command() == Query.Command.INSERT;

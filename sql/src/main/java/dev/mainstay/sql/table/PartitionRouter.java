@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.PartitionHash;
 import dev.mainstay.sql.partition.PartitionMap;
 import dev.mainstay.sql.query.Expr;
@@ -66,11 +67,11 @@ final class PartitionRouter {
     private Evaluator compile(Relation partitioned, Index.Part part) {
         var text = part.expression();
         if (text != null) {
-            return LargeValues.compile(
+            return Evaluators.compile(
                     execution.env().engine().tableRules().overRow(table, text), execution);
         }
         var column = requireNonNull(table.column(partitioned.column(part.column()).name()));
-        return LargeValues.compile(
+        return Evaluators.compile(
                 new Expr.Slot(0, column.number() - 1, column.type(), column.typmod()), execution);
     }
 

@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
@@ -80,7 +81,7 @@ final class ResultTable {
                     new ViewCheck(
                             check.kind(),
                             check.name(),
-                            LargeValues.compile(check.condition(), execution)));
+                            Evaluators.compile(check.condition(), execution)));
         }
     }
 

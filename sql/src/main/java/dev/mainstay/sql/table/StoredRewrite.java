@@ -256,7 +256,7 @@ public final class StoredRewrite implements TableRewrite {
         scan.check(
                 List.of(rule),
                 own -> {
-                    var test = LargeValues.compile(rule, own);
+                    var test = Evaluators.compile(rule, own);
                     return (_, row) -> {
                         if (test.value(row, Evaluator.NO_ROW) instanceof Boolean holds && !holds) {
                             scan.stop();
@@ -414,7 +414,7 @@ public final class StoredRewrite implements TableRewrite {
         var changed = new TreeMap<Integer, Evaluator>();
         values.forEach((column, value) ->
                 changed.put(
-                        column, LargeValues.compile(RowRuleReader.row(before, value), execution)));
+                        column, Evaluators.compile(RowRuleReader.row(before, value), execution)));
         int kept = Math.min(before.columns().size(), after.columns().size());
         forEach(
                 before,

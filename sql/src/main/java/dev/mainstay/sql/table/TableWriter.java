@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -85,7 +86,7 @@ final class TableWriter {
         int count = 0;
         for (var column : new java.util.TreeMap<>(rules.generated()).entrySet()) {
             generatedColumns[count] = column.getKey();
-            generated[count++] = LargeValues.compile(column.getValue(), execution);
+            generated[count++] = Evaluators.compile(column.getValue(), execution);
         }
         if (!execution.env().isMirrorSession()) {
             addChecks(rules.checks(), execution);
@@ -121,7 +122,7 @@ final class TableWriter {
             for (var constraint : layout.table().constraints()) {
                 if (constraint.oid() == rule.getKey()) {
                     checks.add(
-                            new Check(constraint, LargeValues.compile(rule.getValue(), execution)));
+                            new Check(constraint, Evaluators.compile(rule.getValue(), execution)));
                 }
             }
         }
