@@ -247,6 +247,7 @@ class RoutedScriptsTest {
             try (var session = connect(following(), "")) {
                 assertTakes(session, 1, List.of(begin), UPDATE);
                 assertTakes(session, 1, List.of(begin), "insert into child values (default, 1)");
+                assertTakes(session, 1, List.of(begin, READ), READ);
                 assertTakes(session, 1, List.of(begin, READ), UPDATE);
                 assertTakes(
                         session, 1, List.of(begin, READ), "insert into child values (default, 1)");

@@ -375,6 +375,17 @@ class StrictReadsTest {
     }
 
     @Test
+    void throughAFollower_aFixedSnapshotGetsTheNewestFunctions_withoutANewLock() {
+        here.setStandby(true);
+        there.setStandby(false);
+        ask("begin isolation level repeatable read; select zero() from plain");
+        here.lag(false);
+        changeThere("create or replace function zero() returns int return 5");
+
+        assertThat(ask("select zero() from plain")).startsWith("5\n");
+    }
+
+    @Test
     void throughAFollower_aWriteUnderAFixedSnapshotGetsTheNewestPrivileges() {
         here.setStandby(true);
         there.setStandby(false);

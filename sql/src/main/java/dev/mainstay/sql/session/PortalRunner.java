@@ -266,7 +266,7 @@ final class PortalRunner {
 
     /// Forgets the Execute messages since the last Sync.
     void forgetAttempt() {
-        var _ = context.postponed.abandon();
+        context.postponed.abandon();
         context.attempt.forbid();
         retryAtSync = null;
         executions = 0;

@@ -95,7 +95,7 @@ public final class PostponedProof {
         } finally {
             isBeginning = false;
         }
-        context.transaction().prefetch.postpone(isSnapshotNew);
+
         isPending = true;
         return true;
     }
@@ -136,24 +136,17 @@ public final class PostponedProof {
 
     /// Notes that a statement begins, or begins again.
     void forget() {
-        if (!context.isInside() && abandon()) {
-            var transaction = context.transaction();
-            transaction.store().open(transaction.recency()).close();
+        if (!context.isInside()) {
+            abandon();
         }
     }
 
-    /// Gives up the pending statement, so that no later one keeps its snapshot. Returns whether it
-    /// has locked a table under an earlier snapshot, for which it still owes a proof.
-    boolean abandon() {
-        if (!isPending) {
-            return false;
-        }
-        isPending = false;
-        if (isSnapshotNew) {
+    /// Gives up the pending statement, so that no later one keeps its snapshot.
+    void abandon() {
+        if (isPending && isSnapshotNew) {
             context.modes.forgetSnapshot();
         }
-        var transaction = context.block.begun();
-        return transaction != null && transaction.prefetch.abandon() && !isSnapshotNew;
+        isPending = false;
     }
 
     /// Proves the snapshot of a compiled statement, unless it is proven. Returns the statement to

@@ -126,7 +126,14 @@ public final class TransactionBlock {
         current.setRecency(recency);
         // A session that chose to read without the leader does not ask it for locks either.
         boolean hasLeader = recency.isLinearizable() || !transactions.store().isStandby();
-        current.tables().setLocksReads(!modes.isLocal() && !context.role.isStandby() && hasLeader);
+        boolean locksReads = !modes.isLocal() && !context.role.isStandby() && hasLeader;
+        current.tables().setLocksReads(locksReads);
+        if (locksReads
+                && modes.isSnapshotFixed()
+                && proof != ReadProof.NONE
+                && !context.postponed.isBeginning()) {
+            current.prefetch.proveCatalog();
+        }
         if (!modes.hasSnapshot()) {
             current.tables().deferSnapshot();
         }

@@ -17,14 +17,6 @@ public final class LockPrefetch {
     private final Transaction transaction;
     private final ReplicatedStore store;
 
-    /// Whether [#prove] has yet to be called for the current statement.
-    private boolean isPostponed;
-
-    /// Whether that statement needs a proof, and whether it has got one.
-    private boolean needsProof;
-
-    private boolean isProven;
-
     LockPrefetch(Transaction transaction, ReplicatedStore store) {
         this.transaction = transaction;
         this.store = store;
@@ -63,23 +55,10 @@ public final class LockPrefetch {
         return transaction.locks.prefetch(batch, isPrediction);
     }
 
-    /// Notes that the current statement has begun without a proof.
-    ///
-    /// @param isSnapshotNew false if the statement keeps the snapshot of an earlier one
-    public void postpone(boolean isSnapshotNew) {
-        isPostponed = true;
-        needsProof = isSnapshotNew;
-    }
-
-    /// Undoes [#postpone]. Returns whether the statement lacks a proof.
-    public boolean abandon() {
-        isPostponed = false;
-        return needsProof;
-    }
-
-    /// Ends what [#postpone] has begun. Prefetches the statement's locks and sequence values, and
+    /// Prefetches the locks and sequence values of a statement that has begun without a proof, and
     /// in the same round trip makes this node as fresh as the transaction's recency demands.
     ///
+    /// @param isSnapshotNew false if the statement keeps the snapshot of an earlier one
     /// @param dryRun see [DryRun#run]; null to predict nothing
     public void prove(boolean isSnapshotNew, @Nullable Runnable dryRun) {
         // A savepoint would send the rows of a private range, and cut a load into small commands.
@@ -87,16 +66,12 @@ public final class LockPrefetch {
                 dryRun == null || !transaction.privateRanges.isEmpty()
                         ? Prediction.NONE
                         : transaction.dryRun.run(dryRun, isSnapshotNew);
-        isPostponed = false;
         var reply = LockBatch.Reply.NONE;
         if (isWorthSending(predicted)) {
-            var proof = needsProof ? proof() : LockBatch.Proof.NONE;
-            reply = send(new LockBatch(predicted.requests(), 0, proof, predicted.draws()), true);
+            reply = send(new LockBatch(predicted.requests(), 0, proof(), predicted.draws()), true);
         }
-        isProven = reply.isProven();
-        if (needsProof && !isProven) {
+        if (!reply.isProven()) {
             store.open(transaction.recency()).close();
-            isProven = true;
         }
         transaction.nextCommand();
         if (isSnapshotNew) {
@@ -109,8 +84,7 @@ public final class LockPrefetch {
     /// If the proof needs no message, an ordinary request for a lock waits its turn sooner. A
     /// writer without any request would have to announce its commit.
     private boolean isWorthSending(Prediction predicted) {
-        boolean isProofFree =
-                !needsProof || (proof() == LockBatch.Proof.LEASED && store.holdsReadLease());
+        boolean isProofFree = proof() == LockBatch.Proof.LEASED && store.holdsReadLease();
         var requests = predicted.requests();
         if (!predicted.draws().isEmpty() || requests.size() > 1) {
             return true;
@@ -120,14 +94,10 @@ public final class LockPrefetch {
                 : !isProofFree || LockBatch.isProbe(requests.getFirst());
     }
 
-    /// Brings this node up to date after a table lock, which may have come from its cache. For a
-    /// statement that keeps an earlier snapshot, and so needs no other proof.
-    void proveCatalog() {
-        if (isPostponed) {
-            needsProof = true;
-        } else if (!(isProven && transaction.dryRun.isActive())
-                && isUseful()
-                && transaction.recency().isLinearizable()) {
+    /// Brings this node up to date for a statement that keeps an earlier snapshot, because the
+    /// statement uses the newest functions, privileges and partitions.
+    public void proveCatalog() {
+        if (isUseful() && transaction.recency().isLinearizable()) {
             store.open(transaction.recency()).close();
         }
     }

@@ -123,9 +123,7 @@ public final class TablesInUse {
         }
         isLockNewer = true;
         grants++;
-        if (request.isWeak() && !isSnapshotReplaceable()) {
-            transaction.prefetch.proveCatalog();
-        }
+
         if (mode >= TableLockMode.SHARE && !store.allows(Feature.LOCK_TERMS)) {
             renew(transaction.descriptorKey(relation));
         }
