@@ -1,7 +1,9 @@
 package dev.mainstay.statemachine.storage;
 
+import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -13,6 +15,9 @@ import org.rocksdb.Status;
 final class RocksCursor implements ByteCursor {
 
     private static final int NEARBY_SKIPS_MAX = 32;
+
+    /// After so many steps a scan prepares [IteratorBytes], which a short scan would not repay.
+    private static final int LONG_SCAN_STEPS = Thresholds.of(64, 2);
 
     private final RocksReader reader;
     private final ColumnFamily family;
@@ -27,6 +32,8 @@ final class RocksCursor implements ByteCursor {
     private final @Nullable ReadOptions ownOptions;
     private final RocksIterator iterator;
     private State state;
+    private int steps;
+    private @Nullable IteratorBytes bytes;
 
     /// Whether closing leaves the reader's lifetime.
     private boolean isUser = true;
@@ -138,13 +145,13 @@ final class RocksCursor implements ByteCursor {
     @Override
     public byte[] key() {
         checkAtEntry();
-        return iterator.key();
+        return bytes == null ? iterator.key() : bytes.key();
     }
 
     @Override
     public byte[] value() {
         checkAtEntry();
-        return iterator.value();
+        return bytes == null ? iterator.value() : bytes.value();
     }
 
     @Override
@@ -179,6 +186,11 @@ final class RocksCursor implements ByteCursor {
     }
 
     private void step() {
+        if (bytes == null && ++steps == LONG_SCAN_STEPS) {
+            bytes = new IteratorBytes(iterator);
+            // Nobody reads RocksDB's counters of this thread, which cost a tenth of a step.
+            reader.database().rocks.setPerfLevel(PerfLevel.DISABLE);
+        }
         if (descending) {
             iterator.prev();
         } else {

@@ -12,6 +12,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
@@ -213,8 +214,9 @@ final class RocksOptions implements AutoCloseable {
                 .setPinL0FilterAndIndexBlocksInCache(true);
     }
 
-    private static void setFamily(
+    private void setFamily(
             ColumnFamilyOptions options, RocksSettings settings, BlockBasedTableConfig tables) {
+        var lastLevel = own(new CompressionOptions()).setLevel(3).setEnabled(true);
         options.setTableFormatConfig(tables)
                 // The write buffer manager starts flushes. These two options limit the backlog when
                 // flushes are slower than writes: at 1.5 times the buffer size, writes stall.
@@ -225,7 +227,9 @@ final class RocksOptions implements AutoCloseable {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 // With the same compression, RocksDB would move files of sequential rows to the
                 // last level unmerged, and their number would grow with each flush.
-                .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+                // ZSTD would save a quarter of the space, and double the time of a read.
+                .setBottommostCompressionType(CompressionType.LZ4HC_COMPRESSION)
+                .setBottommostCompressionOptions(lastLevel)
                 .setLevelCompactionDynamicLevelBytes(true);
     }
 
