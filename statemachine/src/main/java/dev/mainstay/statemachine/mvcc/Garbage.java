@@ -73,20 +73,38 @@ public final class Garbage {
         var to = IntentRows.CHANGES.row(floor + 1, Key.copyOf());
         long steps = 0;
         try (var lists = rows.scan(ColumnFamily.STAGE, from, to, false)) {
-            while (lists.next()) {
+            for (boolean hasRow = lists.next(); hasRow; ) {
                 if (isFull(batch) || steps >= deletionsMax) {
                     return false;
                 }
                 var row = lists.key();
+                long end = IntentRows.number(row);
                 for (var change : IntentChanges.decode(lists.value())) {
-                    deleteEnded(IntentRows.number(row), change, batch);
+                    if (change.key().bytes()[0] == Keyspace.TABLE) {
+                        deleteEndedKey(end, change, batch);
+                    } else {
+                        deleteEnded(end, change, batch);
+                    }
                     steps++;
                 }
                 batch.delete(ColumnFamily.STAGE, row);
                 batch.put(ColumnFamily.META, MetaRows.collectedIntents(), row);
+                hasRow = lists.next();
+                if (!hasRow || IntentRows.number(lists.key()) != end) {
+                    deleteEndedRows(end, batch);
+                }
             }
             return true;
         }
+    }
+
+    /// Deletes all versions of rows and index entries that a revision has ended. They are
+    /// neighbours, so one range tombstone replaces millions of others.
+    private static void deleteEndedRows(long end, ByteBatch batch) {
+        batch.deleteRange(
+                ColumnFamily.ENDED,
+                VersionRecords.ended(end, Key.copyOf(Keyspace.TABLE)),
+                VersionRecords.ended(end, Key.copyOf((byte) (Keyspace.TABLE + 1))));
     }
 
     private Cursors collectVersions(ByteBatch batch) {
@@ -134,9 +152,13 @@ public final class Garbage {
     private static void deleteEnded(long end, ChangeRows.KeyChange change, ByteBatch batch) {
         if (change.previous() > 0) {
             batch.delete(ColumnFamily.ENDED, VersionRecords.ended(end, change.key()));
-            if (VersionRecords.isIndexed(end, !change.isPut())) {
-                batch.delete(ColumnFamily.ENDED_KEY, VersionRecords.endedKey(change.key(), end));
-            }
+        }
+        deleteEndedKey(end, change, batch);
+    }
+
+    private static void deleteEndedKey(long end, ChangeRows.KeyChange change, ByteBatch batch) {
+        if (change.previous() > 0 && VersionRecords.isIndexed(end, !change.isPut())) {
+            batch.delete(ColumnFamily.ENDED_KEY, VersionRecords.endedKey(change.key(), end));
         }
     }
 

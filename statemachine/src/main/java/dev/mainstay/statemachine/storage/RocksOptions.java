@@ -76,6 +76,10 @@ final class RocksOptions implements AutoCloseable {
                                     ? optionsOfCurrent(settings)
                                     : new ColumnFamilyOptions());
             setFamily(options, settings, tables);
+            if (family != ColumnFamily.ENDED && family != ColumnFamily.STAGE) {
+                options.setBottommostCompressionOptions(
+                        own(new CompressionOptions()).setLevel(3).setEnabled(true));
+            }
             options.setLevel0FileNumCompactionTrigger(filesBeforeCompaction(family))
                     .setLevel0SlowdownWritesTrigger(filesBeforeDelay(family))
                     .setLevel0StopWritesTrigger(FILES_BEFORE_STOP);
@@ -84,6 +88,13 @@ final class RocksOptions implements AutoCloseable {
                 // less work.
                 options.setCompressionType(CompressionType.NO_COMPRESSION)
                         .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
+            }
+            if (family == ColumnFamily.STAGE) {
+                // Intents arrive in order and are soon deleted. With one compression for all
+                // levels,
+                // their files move down unmerged. Small files limit what a fold has rewritten.
+                options.setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
+                        .setTargetFileSizeBase(4 * MB);
             }
             if (family == ColumnFamily.ENDED_KEY) {
                 // These small rows are spread over the whole key range. Leveled compaction would
@@ -108,7 +119,8 @@ final class RocksOptions implements AutoCloseable {
         var family = own(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(delay));
         // A flush spans all tables. With a small first level, its compaction leaves most of the
         // ingested files in the last level alone.
-        family.setMaxBytesForLevelBase(settings.writeBufferBytes());
+        family.setMaxBytesForLevelBase(settings.writeBufferBytes() / 4);
+        family.setTargetFileSizeBase(16 * MB);
         // Each piece of a dropped table is a range tombstone, and readers sort all of a memtable's
         // range tombstones again after each new one.
         family.setMemtableMaxRangeDeletions(1_000);
@@ -216,7 +228,7 @@ final class RocksOptions implements AutoCloseable {
 
     private void setFamily(
             ColumnFamilyOptions options, RocksSettings settings, BlockBasedTableConfig tables) {
-        var lastLevel = own(new CompressionOptions()).setLevel(3).setEnabled(true);
+
         options.setTableFormatConfig(tables)
                 // The write buffer manager starts flushes. These two options limit the backlog when
                 // flushes are slower than writes: at 1.5 times the buffer size, writes stall.
@@ -229,7 +241,6 @@ final class RocksOptions implements AutoCloseable {
                 // last level unmerged, and their number would grow with each flush.
                 // ZSTD would save a quarter of the space, and double the time of a read.
                 .setBottommostCompressionType(CompressionType.LZ4HC_COMPRESSION)
-                .setBottommostCompressionOptions(lastLevel)
                 .setLevelCompactionDynamicLevelBytes(true);
     }
 
