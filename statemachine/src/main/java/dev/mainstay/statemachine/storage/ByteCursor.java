@@ -11,7 +11,8 @@ public interface ByteCursor extends AutoCloseable {
     byte[] value();
 
     /// Returns a read-only array that has the value at [#sharedOffset], and perhaps more before and
-    /// behind it. For a value that knows its own end, this saves the copy.
+    /// behind it. For a value that knows its own end, this saves the copy. The next step may
+    /// overwrite the array.
     default byte[] sharedBytes() {
         return value();
     }

@@ -1,12 +1,10 @@
 package dev.mainstay.statemachine.storage;
 
-import dev.mainstay.statemachine.storage.RowCache.Page;
 import org.jspecify.annotations.Nullable;
 
-/// An ascending cursor over a snapshot of [ColumnFamily#CURRENT] that reads the filled pages of the
-/// [RowCache], and the rest from RocksDB. It fills empty pages as it passes them, and reserves new
-/// ones once it has read enough to count as a long scan. Belongs to one thread, and is a user of
-/// its reader's lifetime.
+/// An ascending cursor over a snapshot of [ColumnFamily#CURRENT] that reads the pages of the
+/// [RowCache], and the rest from RocksDB. Belongs to one thread, which stays in its reader's
+/// lifetime.
 final class CachingCursor implements ByteCursor {
     private static final byte[] NOTHING = {};
 
@@ -19,8 +17,8 @@ final class CachingCursor implements ByteCursor {
     /// The end of the part that is being read, where the next part begins.
     private byte[] partEnd;
 
-    /// The filled page that is being read. Its wanted rows end at `rowEnd`, and its wanted changes
-    /// that are left lie between `change` and `changeEnd`.
+    /// The page that is being read. Its wanted rows end at `rowEnd`, and its wanted changes that
+    /// are left lie between `change` and `changeEnd`.
     private @Nullable PackedRows pageRows;
 
     private int rowEnd;
@@ -44,32 +42,24 @@ final class CachingCursor implements ByteCursor {
 
     private byte @Nullable [] value;
 
-    /// The empty page that is being filled.
-    private @Nullable Page filling;
+    /// Whether the part lies between pages.
+    private boolean isUncached;
 
-    private PackedRows.@Nullable Builder builder;
-
-    /// Where the next page to reserve begins, if the part lies between pages.
-    private byte @Nullable [] unreserved;
-
-    /// The weight of the rows since the start of `filling` or since `unreserved`.
+    /// The weight of the part's rows so far, and of the last of them.
     private long bytes;
 
-    /// The weight of the last row of the part, or 0.
     private int lastBytes;
-
-    private boolean isLong;
+    private long storedRows;
     private boolean isClosed;
 
-    /// The caller has entered the reader's lifetime.
-    ///
+    /// @param to must not change afterwards
     /// @param sequence the sequence number of the reader's snapshot
     /// @param batches how many batches that snapshot includes at least
     CachingCursor(RocksReader reader, long sequence, long batches, byte[] from, byte[] to) {
         this.batches = batches;
         this.reader = reader;
         this.sequence = sequence;
-        this.to = to.clone();
+        this.to = to;
         cache = reader.database().rowCache;
         partEnd = from.clone();
     }
@@ -133,17 +123,15 @@ final class CachingCursor implements ByteCursor {
     private void openPart(byte[] from) {
         bytes = 0;
         lastBytes = 0;
-        var page = cache.pageToScan(from);
+        var page = cache.pageOf(from);
+        isUncached = page == null;
         if (page == null) {
-            unreserved = from;
             partEnd = cache.nextPageOr(from, to);
         } else {
             boolean isLast = RowCache.isBefore(to, page.to);
             boolean isFirst = RowCache.isBefore(page.from, from);
             partEnd = isLast ? to : page.to;
-            isLong |= !isFirst && !isLast;
-
-            var rows = page.since <= sequence ? page.rows() : null;
+            var rows = page.since <= sequence ? page.rowsToRead() : null;
             if (rows != null) {
                 pageRows = rows;
                 row = isFirst ? rows.ceiling(from) : 0;
@@ -153,11 +141,6 @@ final class CachingCursor implements ByteCursor {
                 changeEnd = changes.ceiling(to);
                 return;
             }
-            filling = page.since <= sequence && !isFirst && !isLast ? page : null;
-            if (filling != null) {
-                builder = builder == null ? new PackedRows.Builder() : builder;
-                builder.clear();
-            }
         }
         stored = new SkippingCursor(reader, sequence, from, partEnd, false, () -> {});
     }
@@ -165,15 +148,7 @@ final class CachingCursor implements ByteCursor {
     private void take(byte[] newKey, byte[] newValue) {
         key = newKey;
         value = newValue;
-        if (unreserved != null && bytes >= RowCache.PAGE_BYTES) {
-            var end = newKey.clone();
-            cache.reserve(unreserved, end, bytes);
-            unreserved = end;
-            bytes = 0;
-            isLong = true;
-        } else if (filling != null && builder != null && !builder.add(newKey, newValue)) {
-            builder = null;
-        }
+        storedRows++;
         lastBytes = PackedRows.weight(newKey, newValue);
         bytes += lastBytes;
     }
@@ -181,15 +156,14 @@ final class CachingCursor implements ByteCursor {
     private void finishStored(ByteCursor finished) {
         finished.close();
         stored = null;
-        if (filling != null) {
-            cache.fill(filling, builder, bytes);
-        } else if (unreserved != null && isLong) {
-            cache.reserve(unreserved, partEnd, bytes);
-        } else if (unreserved != null && lastBytes > 0) {
+        if (isUncached && lastBytes > 0) {
             PageLoader.sampleScan(reader, batches, key, lastBytes, bytes);
         }
-        filling = null;
-        unreserved = null;
+    }
+
+    /// Returns how many rows have come from RocksDB.
+    long storedRows() {
+        return storedRows;
     }
 
     @Override
@@ -232,7 +206,6 @@ final class CachingCursor implements ByteCursor {
             if (stored != null) {
                 stored.close();
             }
-            reader.lifetime().leave();
         }
     }
 }

@@ -1,7 +1,5 @@
 package dev.mainstay.statemachine.storage;
 
-import static dev.mainstay.statemachine.storage.PageLoader.PREFIX_BYTES;
-
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// The writer raises the bound **before** a greater key becomes visible, and deletions never lower
 /// it. Forgetting a bound is always safe.
 final class LastKeys {
-    private static final int SLOT_BITS = 8;
 
     /// A search costs several lookups, so it follows only so many puts that met no bound. The
     /// number is prime, so that tables which are written by turns all get their turn.
@@ -28,7 +25,7 @@ final class LastKeys {
     private record Bound(byte[] key, long since) {}
 
     private final AtomicReferenceArray<@Nullable Bound> bounds =
-            new AtomicReferenceArray<>(1 << SLOT_BITS);
+            new AtomicReferenceArray<>(KeyPrefix.SLOTS);
     private int putsWithoutBound;
 
     /// A key whose table or index is to be searched after the current batch.
@@ -49,7 +46,7 @@ final class LastKeys {
             if (Arrays.compareUnsigned(key, bound.key) > 0) {
                 set(key, bound.since);
             }
-        } else if (key.length > PREFIX_BYTES && ++putsWithoutBound == PUTS_PER_SEARCH) {
+        } else if (key.length > KeyPrefix.BYTES && ++putsWithoutBound == PUTS_PER_SEARCH) {
             putsWithoutBound = 0;
             wanted = key;
         }
@@ -66,7 +63,7 @@ final class LastKeys {
     void search(RocksReader newest, long batches) {
         var from = wanted;
         wanted = null;
-        var to = from == null ? null : endOfPrefix(from);
+        var to = from == null ? null : KeyPrefix.end(from);
         if (from == null || to == null) {
             return;
         }
@@ -77,29 +74,15 @@ final class LastKeys {
         }
     }
 
-    /// Returns the least key after all that have this key's prefix, or null if there is none.
-    private static byte @Nullable [] endOfPrefix(byte[] key) {
-        for (int length = PREFIX_BYTES; length > 0; length--) {
-            var end = Arrays.copyOf(key, length);
-            if (++end[length - 1] != 0) {
-                return end;
-            }
-        }
-        return null;
-    }
-
     private void set(byte[] key, long since) {
-        bounds.set(slot(key), key.length > KEY_BYTES_MAX ? null : new Bound(key, since));
+        bounds.set(KeyPrefix.slot(key), key.length > KEY_BYTES_MAX ? null : new Bound(key, since));
     }
 
     private @Nullable Bound boundOf(byte[] key) {
-        var bound = key.length > PREFIX_BYTES ? bounds.get(slot(key)) : null;
-        return bound != null && Arrays.equals(key, 0, PREFIX_BYTES, bound.key, 0, PREFIX_BYTES)
+        var bound = key.length > KeyPrefix.BYTES ? bounds.get(KeyPrefix.slot(key)) : null;
+        return bound != null
+                        && Arrays.equals(key, 0, KeyPrefix.BYTES, bound.key, 0, KeyPrefix.BYTES)
                 ? bound
                 : null;
-    }
-
-    private static int slot(byte[] key) {
-        return PointCache.hash(Arrays.copyOf(key, PREFIX_BYTES), SLOT_BITS);
     }
 }

@@ -94,7 +94,7 @@ final class PackedRows {
                 bytes, offsets[2 * row], offsets[2 * row + 1], key, 0, key.length);
     }
 
-    /// Collects rows in key order. Reusable after [#clear].
+    /// Collects rows in key order.
     static final class Builder {
         private byte[] bytes = new byte[1024];
         private char[] offsets = new char[64];
@@ -120,10 +120,6 @@ final class PackedRows {
             System.arraycopy(part, 0, bytes, offsets[count], part.length);
             offsets[count + 1] = (char) (offsets[count] + part.length);
             count++;
-        }
-
-        void clear() {
-            count = 0;
         }
 
         PackedRows build() {

@@ -27,9 +27,6 @@ final class PageLoader {
     /// A page ends at a longer run of tombstones.
     private static final int SKIPS_MAX = 64;
 
-    /// The keys of a SQL table or index have so many first bytes in common.
-    static final int PREFIX_BYTES = 5;
-
     private PageLoader() {}
 
     /// Reports that a snapshot has read a row from RocksDB. The caller is in the reader's lifetime.
@@ -49,7 +46,7 @@ final class PageLoader {
         var snapshot = reader.snapshot();
         if (snapshot != null
                 && ThreadLocalRandom.current().nextInt(READS_PER_PAGE) < reads
-                && key.length > PREFIX_BYTES
+                && key.length > KeyPrefix.BYTES
                 && rowBytes <= ROW_BYTES_MAX
                 && !reader.isWaitingForDisk()) {
             load(reader, snapshot.getSequenceNumber(), batches, key.clone());
@@ -61,9 +58,9 @@ final class PageLoader {
         if (!cache.prepareLoad(key, batches)) {
             return;
         }
-        var first = Arrays.copyOf(key, PREFIX_BYTES);
+        var first = Arrays.copyOf(key, KeyPrefix.BYTES);
         var last = Arrays.copyOf(key, key.length + 1);
-        Arrays.fill(last, PREFIX_BYTES, last.length, (byte) 0xFF);
+        Arrays.fill(last, KeyPrefix.BYTES, last.length, (byte) 0xFF);
 
         var rows = new ArrayList<Map.Entry<byte[], byte[]>>();
         var from = read(reader, key, cache.previousEndOr(key, first), true, rows.reversed());

@@ -2,6 +2,7 @@ package dev.mainstay.statemachine.storage;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A batch in RocksDB's own serialized form, so that it crosses to native code in one call instead
@@ -136,6 +137,24 @@ final class RocksBatch implements ByteBatch {
                     first,
                     tag == DELETE_RANGE ? readBytes(records) : first,
                     tag == PUT ? readSlice(records) : null);
+        }
+    }
+
+    /// Returns the number of records of [ColumnFamily#CURRENT], apart from [#sorted].
+    int currentCount() {
+        return currentCount;
+    }
+
+    /// Passes each deleted key of [ColumnFamily#CURRENT] with null, and each deleted range with its
+    /// end.
+    void forEachCurrentDeletion(BiConsumer<byte[], byte @Nullable []> consumer) {
+        var records = ByteBuffer.wrap(buffer);
+        for (int i = 0; i < currentCount; i++) {
+            byte tag = records.position(currentRecords[i]).get();
+            if (tag != PUT) {
+                consumer.accept(
+                        readBytes(records), tag == DELETE_RANGE ? readBytes(records) : null);
+            }
         }
     }
 

@@ -355,7 +355,9 @@ public final class RocksByteStore implements ByteStore {
             return;
         }
         try (var nativeBatch = new WriteBatch(batch.serialized())) {
+            database.liveFiles.beginBatch(batch);
             database.rocks.write(database.unlogged, nativeBatch);
+            database.liveFiles.endBatch(batch);
         }
     }
 

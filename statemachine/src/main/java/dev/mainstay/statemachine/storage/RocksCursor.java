@@ -5,6 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -50,7 +51,13 @@ final class RocksCursor implements ByteCursor {
             byte @Nullable [] to,
             boolean descending,
             boolean bypassesCache) {
-        this(reader, family, new Range(from, to), descending, bypassesCache, 0);
+        this(
+                reader,
+                family,
+                new Range(from, to),
+                descending,
+                bypassesCache ? Source.UNCACHED : Source.ALL,
+                0);
     }
 
     /// Opens a cursor over [ColumnFamily#CURRENT] for a caller that stays in the reader's lifetime.
@@ -65,8 +72,23 @@ final class RocksCursor implements ByteCursor {
                         ColumnFamily.CURRENT,
                         new Range(from, to),
                         descending,
-                        false,
+                        Source.ALL,
                         skipsMax);
+        cursor.isUser = false;
+        return cursor;
+    }
+
+    /// Opens an ascending cursor over the memtables of [ColumnFamily#CURRENT] alone, for a caller
+    /// that stays in the reader's lifetime.
+    static RocksCursor ofMemtables(RocksReader reader, byte[] from, byte[] to) {
+        var cursor =
+                new RocksCursor(
+                        reader,
+                        ColumnFamily.CURRENT,
+                        new Range(from, to),
+                        false,
+                        Source.MEMTABLES,
+                        0);
         cursor.isUser = false;
         return cursor;
     }
@@ -78,7 +100,7 @@ final class RocksCursor implements ByteCursor {
                 ColumnFamily.CURRENT,
                 new Range(from, null),
                 false,
-                false,
+                Source.ALL,
                 NEARBY_SKIPS_MAX);
     }
 
@@ -87,7 +109,7 @@ final class RocksCursor implements ByteCursor {
             ColumnFamily family,
             Range range,
             boolean descending,
-            boolean bypassesCache,
+            Source source,
             int skipsMax) {
         this.reader = reader;
         this.family = family;
@@ -97,7 +119,7 @@ final class RocksCursor implements ByteCursor {
         var end = descending ? range.from : range.to;
         bound = end == null || end.length == 0 ? null : new Slice(end);
         ownOptions =
-                bound == null && !bypassesCache && skipsMax == 0 ? null : ownOptions(bypassesCache);
+                bound == null && source == Source.ALL && skipsMax == 0 ? null : ownOptions(source);
         if (ownOptions != null && skipsMax > 0) {
             ownOptions.setMaxSkippableInternalKeys(skipsMax);
         }
@@ -204,8 +226,11 @@ final class RocksCursor implements ByteCursor {
         }
     }
 
-    private ReadOptions ownOptions(boolean bypassesCache) {
-        var options = new ReadOptions().setFillCache(!bypassesCache);
+    private ReadOptions ownOptions(Source source) {
+        var options = new ReadOptions().setFillCache(source != Source.UNCACHED);
+        if (source == Source.MEMTABLES) {
+            options.setReadTier(ReadTier.MEMTABLE_TIER);
+        }
         if (bound != null && descending) {
             options.setIterateLowerBound(bound);
         } else if (bound != null) {
@@ -213,6 +238,14 @@ final class RocksCursor implements ByteCursor {
         }
         var snapshot = reader.snapshot();
         return snapshot == null ? options : options.setSnapshot(snapshot);
+    }
+
+    private enum Source {
+        ALL,
+
+        /// All rows, but blocks from the disk stay out of the cache.
+        UNCACHED,
+        MEMTABLES
     }
 
     private enum State {

@@ -38,6 +38,7 @@ final class RocksDatabase {
     final RowCache rowCache;
     final PointCache pointCache = new PointCache();
     final LastKeys lastKeys = new LastKeys();
+    final LiveFiles liveFiles = new LiveFiles(this);
 
     final ParallelReads parallelReads = new ParallelReads();
     final CompactionErrors compactionErrors = new CompactionErrors();
@@ -56,7 +57,7 @@ final class RocksDatabase {
         this.options = options;
         this.onFreed = onFreed;
         this.rocks = rocks;
-        rowCache = new RowCache(emptyRanges.writeLock, rocks::getLatestSequenceNumber);
+        rowCache = new RowCache(emptyRanges.writeLock);
         var handle = handles.iterator();
         this.handles = new PerFamily<>(_ -> handle.next());
         ids = new PerFamily<>(family -> handle(family).getID());

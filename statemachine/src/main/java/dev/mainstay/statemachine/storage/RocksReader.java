@@ -204,7 +204,7 @@ record RocksReader(
         long sequence = snapshot.getSequenceNumber();
         return descending
                 ? new SkippingCursor(this, sequence, from, to, true, lifetime::leave)
-                : new CachingCursor(this, sequence, batches, from, to);
+                : new FileScan(this, sequence, batches, from, to);
     }
 
     @Override

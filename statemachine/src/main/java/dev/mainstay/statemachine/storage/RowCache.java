@@ -13,36 +13,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps rows of [ColumnFamily#CURRENT] that are read repeatedly on the heap, where reading them
 /// takes no native call. Thread-safe.
 ///
-/// The cache consists of *pages*, which are disjoint key ranges. While a page is in the cache, no
-/// key of its range was written after the page's sequence number `since`:
+/// The cache consists of *pages*, which are disjoint key ranges. [PageLoader] adds a page from a
+/// snapshot, if nothing in its range was written since. Before a batch becomes visible, the writer
+/// either removes the pages of its keys, or adds the writes to their [PageChanges].
 ///
-/// - A long scan *reserves* an empty page for each stretch that it has read. It holds the writer's
-///   lock meanwhile, and takes the newest sequence number as `since`.
-/// - The writer removes the pages of all keys in a batch before the batch becomes visible.
+/// So a page serves all snapshots from its sequence number `since` on. A reader whose state
+/// includes the batch of a change takes the key's value from that change. An older reader asks
+/// RocksDB for the key.
 ///
-/// So all snapshots from `since` on that were opened before a page is found have the same rows
-/// there. The next scan of such a snapshot *fills* the page, and later readers use its rows. Rows
-/// that are scanned only once, or that are written between two scans, are never copied.
-///
-/// There are two additions for short reads. [PageLoader] adds filled pages, if nothing in their
-/// range was written since its snapshot. And instead of removing a filled page for a single key,
-/// the writer adds the write to the page's [PageChanges], also before the batch becomes visible. A
-/// reader whose state includes that batch takes the key's value from the change. An older reader
-/// asks RocksDB for that key.
-///
-/// Removing a page is always safe. A full cache removes only pages that no scan has used lately, so
-/// a table that is too large keeps its first part cached.
+/// Removing a page is always safe. A full cache removes only pages that nobody has read lately, so
+/// that reads of more rows than fit do not replace pages all the time.
 public final class RowCache {
-    /// The size at which a scan ends a page.
-    static final int PAGE_BYTES = Thresholds.of(32 << 10, 256);
-
     /// A page's bounds, its objects and its entry in the map.
     private static final int PAGE_OVERHEAD = 400;
 
@@ -56,7 +42,7 @@ public final class RowCache {
     private static final AtomicLong BYTES = new AtomicLong();
     private static final Set<RowCache> IN_USE = ConcurrentHashMap.newKeySet();
 
-    /// Until this time no page is reserved. Written by any thread that finds memory short.
+    /// Until this time no page is loaded. Written by any thread that finds memory short.
     private static volatile Deadline pausedUntil = Deadline.now();
 
     /// Until this time no page is loaded. Written by any thread that finds the cache full.
@@ -66,7 +52,6 @@ public final class RowCache {
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     private final RecentWrites recent = new RecentWrites();
     private final Lock writeLock;
-    private final LongSupplier newestSequence;
 
     /// The keys `from <= key < to`.
     static final class Page {
@@ -80,24 +65,20 @@ public final class RowCache {
         final long since;
         private final int weight;
 
-        /// Soft, because the largest log entry needs nearly the whole heap. Written by the scans
-        /// that fill the page.
-        private volatile @Nullable SoftReference<PackedRows> rows;
+        /// Soft, because the largest log entry needs nearly the whole heap.
+        private final SoftReference<PackedRows> rows;
 
         /// Written by each reader of the page.
         private volatile long usedAt = System.nanoTime();
 
-        /// Whether a scan has reserved or read the page. Written by the scans.
-        private volatile boolean isScanned;
-
-        /// Written by the writer. Read this after [#rows]: a scan may fill the page again, with
-        /// rows that only the newer changes cover.
+        /// Written by the writer.
         volatile PageChanges changes = PageChanges.NONE;
 
         /// The page's share of [RowCache#BYTES]; negative once the page is removed.
         private final AtomicInteger counted;
 
-        private Page(byte[] from, byte[] to, long since, int weight) {
+        private Page(byte[] from, byte[] to, long since, PackedRows rows, int weight) {
+            this.rows = new SoftReference<>(rows);
             this.from = from;
             this.to = to;
             this.since = since;
@@ -106,8 +87,7 @@ public final class RowCache {
         }
 
         @Nullable PackedRows rows() {
-            var reference = rows;
-            return reference == null ? null : reference.get();
+            return rows.get();
         }
 
         /// Like [#rows], and notes that the page is in use.
@@ -137,9 +117,8 @@ public final class RowCache {
     }
 
     /// @param writeLock held by the writer from before [#invalidate] until its batch is visible
-    RowCache(Lock writeLock, LongSupplier newestSequence) {
+    RowCache(Lock writeLock) {
         this.writeLock = writeLock;
-        this.newestSequence = newestSequence;
     }
 
     /// Empties all caches of the process, and keeps them empty for a while. Returns whether they
@@ -151,7 +130,7 @@ public final class RowCache {
         return wasUsed;
     }
 
-    /// Returns the size of all pages, the empty ones included.
+    /// Returns the size of all pages.
     long bytes() {
         return pages.values().stream().mapToLong(page -> page.weight + page.changes.bytes()).sum();
     }
@@ -160,18 +139,6 @@ public final class RowCache {
     @Nullable Page pageOf(byte[] key) {
         var entry = pages.isEmpty() ? null : pages.floorEntry(key);
         return entry != null && isBefore(key, entry.getValue().to) ? entry.getValue() : null;
-    }
-
-    /// Like [#pageOf], and notes that a scan uses the page.
-    @Nullable Page pageToScan(byte[] key) {
-        var page = pageOf(key);
-        if (page == null) {
-            return null;
-        }
-
-        page.usedAt = System.nanoTime();
-        page.isScanned = true;
-        return page;
     }
 
     /// Returns where the last page before `key` ends, or `limit` if that is nearer.
@@ -192,24 +159,6 @@ public final class RowCache {
         return Arrays.compareUnsigned(one, other) < 0;
     }
 
-    /// Reserves a page, unless the cache is full, the writer is busy, or another page is in the
-    /// way.
-    ///
-    /// @param bytes the weight of the rows that the caller has seen in the range
-    void reserve(byte[] from, byte[] to, long bytes) {
-        long weight = bytes + PAGE_OVERHEAD + from.length + to.length;
-        if (weight > PackedRows.BYTES_MAX || !hasRoom(weight) || !writeLock.tryLock()) {
-            return;
-        }
-        try {
-            var page = new Page(from, to, newestSequence.getAsLong(), (int) weight);
-            page.isScanned = true;
-            addIfFree(page);
-        } finally {
-            writeLock.unlock();
-        }
-    }
-
     /// Returns whether a snapshot should load a page around a key, and makes way for that page.
     ///
     /// @param batches how many batches the snapshot includes at least
@@ -227,7 +176,7 @@ public final class RowCache {
             }
             remove(present);
         }
-        if (!makeRoom(PackedRows.BYTES_MAX, page -> now - page.usedAt > IDLE_NANOS)) {
+        if (!makeRoom(now)) {
             fullUntil = Deadline.in(SWEEP);
             return false;
         }
@@ -238,8 +187,12 @@ public final class RowCache {
     void addLoaded(
             byte[] from, byte[] to, long sequence, long batches, PackedRows rows, long bytes) {
         var page =
-                new Page(from, to, sequence, (int) bytes + PAGE_OVERHEAD + from.length + to.length);
-        page.rows = new SoftReference<>(rows);
+                new Page(
+                        from,
+                        to,
+                        sequence,
+                        rows,
+                        (int) bytes + PAGE_OVERHEAD + from.length + to.length);
         if (writeLock.tryLock()) {
             try {
                 if (recent.isUnchanged(from, to, batches)) {
@@ -260,36 +213,14 @@ public final class RowCache {
         }
     }
 
-    private static boolean hasRoom(long weight) {
-        long now = System.nanoTime();
-        if (!pausedUntil.hasPassedAt(now)) {
-            return false;
-        }
-        // A scan gains more from a page than reads by key do.
-        if (!makeRoom(weight, page -> !page.isScanned || now - page.usedAt > IDLE_NANOS)) {
-            pausedUntil = Deadline.in(SWEEP);
-            return false;
-        }
-        return true;
-    }
-
-    private static boolean makeRoom(long weight, Predicate<Page> mayRemove) {
-        if (BYTES.get() + weight > BYTES_MAX) {
+    private static boolean makeRoom(long now) {
+        if (BYTES.get() + PackedRows.BYTES_MAX > BYTES_MAX) {
             IN_USE.forEach(cache ->
-                    cache.pages.values().stream().filter(mayRemove).forEach(cache::remove));
+                    cache.pages.values().stream()
+                            .filter(page -> now - page.usedAt > IDLE_NANOS)
+                            .forEach(cache::remove));
         }
-        return BYTES.get() + weight <= BYTES_MAX;
-    }
-
-    /// Fills a page, or removes it if its rows have outgrown what was reserved.
-    ///
-    /// @param bytes the weight of the rows
-    void fill(Page page, PackedRows.@Nullable Builder rows, long bytes) {
-        if (rows == null || bytes > page.weight) {
-            remove(page);
-        } else {
-            page.rows = new SoftReference<>(rows.build());
-        }
+        return BYTES.get() + PackedRows.BYTES_MAX <= BYTES_MAX;
     }
 
     /// Announces a write of one key. The caller holds the writer's lock, and gives the key away.

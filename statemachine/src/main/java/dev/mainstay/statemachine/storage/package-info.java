@@ -7,6 +7,7 @@
 /// - Bulk loads: [FileIngestion], [SortedFileWriter], [IngestJournal].
 /// - RocksDB: [RocksByteStore] and the other `Rocks…` classes, [NativeLifetime], [PerFamily],
 ///   [CompactionErrors], [CompactionDebt].
+/// - Long scans: [FileScan], [LiveFiles], [UnflushedDeletions], [IteratorBytes].
 /// - Scans over tombstones: [EmptyRanges], [SkippingCursor].
 /// - Rows on the heap: [RowCache], [PackedRows], [PageChanges], [RecentWrites], [CachingCursor].
 /// - Reads by key: [PointCache], [LastKeys].

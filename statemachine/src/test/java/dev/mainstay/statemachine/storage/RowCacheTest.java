@@ -5,6 +5,7 @@ import static dev.mainstay.statemachine.storage.ColumnFamily.CURRENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.support.Await;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfLevel;
 
-/// Repeated scans read from the heap, and every reader still sees the rows of its own snapshot.
+/// Repeated reads come from the heap, and every reader still sees the rows of its own snapshot.
 final class RowCacheTest {
     private static final int ROWS = 2_000;
     private static final String FILLER = "x".repeat(300);
@@ -85,8 +86,8 @@ final class RowCacheTest {
         }
     }
 
-    /// Scans all rows, and returns how many of them came from RocksDB.
-    private long rowsFromRocksDb() {
+    /// Scans all rows, and returns a positive number if any came from RocksDB.
+    private long stepsInRocksDb() {
         var rocks = store.database().rocks;
         rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
         try {
@@ -98,20 +99,32 @@ final class RowCacheTest {
         }
     }
 
+    /// Loads all rows into the cache, by short scans.
+    private void loadAll() {
+        Await.until(
+                "all rows are cached",
+                () -> {
+                    try (var snapshot = store.openSnapshot()) {
+                        for (int from = 0; from < ROWS; from += 100) {
+                            scan(snapshot, key(from), key(from + 100));
+                        }
+                    }
+                    return stepsInRocksDb() == 0;
+                });
+    }
+
     @Test
-    void theThirdScan_readsNothingFromRocksDb_evenAfterSingleWrites() {
-        assertThat(rowsFromRocksDb()).isGreaterThanOrEqualTo(ROWS);
-        assertThat(rowsFromRocksDb()).isGreaterThanOrEqualTo(ROWS);
-        assertThat(rowsFromRocksDb()).isZero();
+    void aScanOfCachedRows_readsNothingFromRocksDb_evenAfterSingleWrites() {
+        loadAll();
+
         put(700, 701, "new");
         delete(701, 702);
-        put(ROWS, ROWS + 1, "last");
-        assertThat(rowsFromRocksDb()).isZero();
+        assertThat(stepsInRocksDb()).isZero();
 
+        long cached = store.database().rowCache.bytes();
         delete(710, 712);
-        assertThat(rowsFromRocksDb()).isBetween(1L, ROWS / 10L);
-        assertThat(rowsFromRocksDb()).isBetween(1L, ROWS / 10L);
-        assertThat(rowsFromRocksDb()).isZero();
+        assertThat(store.database().rowCache.bytes()).isBetween(cached / 2, cached - 1);
+        assertThat(stepsInRocksDb()).isPositive();
     }
 
     @Test
@@ -177,8 +190,7 @@ final class RowCacheTest {
 
     @Test
     void ingestedRows_replaceTheirPage() {
-        scan();
-        scan();
+        loadAll();
         try (var batch = store.newBatch()) {
             batch.putSorted(CURRENT, new Bytes.Rows(List.of(key(ROWS + 5)), bytes("v")));
             store.write(batch);
