@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.script.Server;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,14 @@ class LargeCatalogTest {
                     "select indexdef from pg_indexes where tablename = 'asked'",
                     "select objid from pg_depend where refobjid = 'asked'::regclass",
                     "select col_description(attrelid, attnum) from pg_attribute where attrelid ="
-                            + " 'asked'::regclass");
+                            + " 'asked'::regclass",
+                    "select table_name from information_schema.tables where table_schema ="
+                            + " 'tenant'",
+                    "select column_name from information_schema.columns where table_schema ="
+                            + " 'tenant'",
+                    "select oid from pg_type where typname = 'asked'",
+                    "select attname from pg_stats where tablename = 'own' and schemaname ="
+                            + " 'tenant'");
 
     private final MemoryServer server = new MemoryServer();
 
@@ -61,6 +69,9 @@ class LargeCatalogTest {
                     "create table asked (id int generated always as identity primary key, b serial,"
                         + " c int references small, d text, e date, f bool, g int, h int, i int, j"
                         + " int)");
+            admin.ask(
+                    "create schema tenant; create table tenant.own as select 1 id; analyze"
+                            + " tenant.own");
             long few = leastAllocated(admin, other);
             var besideFew = QUESTIONS.stream().map(each -> afterDdl(admin, each)).toList();
             for (int i = 0; i < TABLES; i += 100) {
@@ -77,6 +88,59 @@ class LargeCatalogTest {
                         .as(QUESTIONS.get(i))
                         .isLessThan(besideFew.get(i) * 3 / 2);
             }
+        }
+    }
+
+    @Test
+    void aFullScan_computesOnlyTheRowsThatDdlHasChanged() {
+        var scan =
+                "select count(*), sum(relnatts), count(relacl), sum(reltuples) from pg_class where"
+                        + " relname like 'x%'";
+        try (var admin = server.connect()) {
+            admin.ask(
+                    "do $$ begin for i in 1..300 loop execute 'create table x' || i || ' (id int)';"
+                            + " end loop; end $$");
+            long before = HeapUser.allocatedByThread();
+            assertThat(admin.ask(scan)).startsWith("300|300|0|-300\n");
+            long all = HeapUser.allocatedByThread() - before;
+            var steps =
+                    List.of(
+                            List.of("alter table x7 add v int", "300|301|0|-300"),
+                            List.of("grant select on x100 to public", "300|301|1|-300"),
+                            List.of("analyze x200", "300|301|1|-299"),
+                            List.of("begin; drop table x1", "299|300|1|-298"),
+                            List.of("rollback", "300|301|1|-299"),
+                            List.of("create temp table scratch ()", "300|301|1|-299"));
+            for (var step : steps) {
+                admin.ask(step.getFirst());
+                before = HeapUser.allocatedByThread();
+                assertThat(admin.ask(scan)).startsWith(step.getLast() + "\n");
+                assertThat(HeapUser.allocatedByThread() - before)
+                        .as(step.getFirst())
+                        .isLessThan(all / 4);
+            }
+        }
+    }
+
+    @Test
+    void aMemberOfManyRoles_isCheckedLikeAnyOtherRole() {
+        var checks =
+                "select count(*) from pg_class where has_table_privilege(oid, 'insert') or"
+                        + " pg_has_role(relowner, 'member')";
+        try (var admin = server.connect()) {
+            admin.ask("create role many; create role few");
+            admin.ask(
+                    "do $$ begin for i in 1..300 loop execute 'create role r' || i || ' role many';"
+                            + " end loop; end $$");
+            var allocated = new ArrayList<Long>();
+            for (var role : List.of("few", "many")) {
+                admin.ask("set role " + role + "; " + checks);
+                admin.ask("create temp table " + role + " ()");
+                long before = HeapUser.allocatedByThread();
+                assertThat(admin.ask(checks)).doesNotContain("!");
+                allocated.add(HeapUser.allocatedByThread() - before);
+            }
+            assertThat(allocated.getLast()).isLessThan(allocated.getFirst() * 3 / 2);
         }
     }
 

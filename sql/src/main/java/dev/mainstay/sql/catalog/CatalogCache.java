@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Caches the committed catalog of one database. All sessions share the newest snapshot, which is
 /// reloaded only when a transaction sees another epoch. Thread-safe.
-final class CatalogCache {
+public final class CatalogCache {
 
     /// The most changes that are followed one by one. A database that nobody uses falls behind by
     /// the DDL of all others.
@@ -25,7 +25,7 @@ final class CatalogCache {
     private record Loaded(
             long epoch, PersistentMap<Key, Stored> stored, CatalogSnapshot snapshot) {}
 
-    private final int database;
+    final int database;
 
     /// Any session that sees a newer epoch replaces it. Races are harmless, since snapshots of one
     /// epoch are equal.

@@ -47,6 +47,11 @@ final class CatalogFieldReader {
         return isAtEnd() ? "" : bytes.text();
     }
 
+    /// Reads a text that many objects have.
+    String name() {
+        return SharedParts.of(text());
+    }
+
     @Nullable String optional() {
         return flag() ? text() : null;
     }

@@ -23,6 +23,7 @@ enum CatalogLookup {
     ROUTINES_BY_NAME,
     SCHEMA,
     SCHEMA_BY_NAME,
+    SCHEMA_MAGNITUDE,
     ROLE,
     ROLE_BY_NAME,
     IS_INITIAL;
@@ -55,7 +56,7 @@ enum CatalogLookup {
                     kind(CatalogPrefix.RELATION);
             case TYPE, TYPE_BY_NAME -> TYPE_KINDS;
             case ROUTINE, ROUTINES_BY_NAME -> kind(CatalogPrefix.ROUTINE);
-            case SCHEMA, SCHEMA_BY_NAME -> kind(CatalogPrefix.SCHEMA);
+            case SCHEMA, SCHEMA_BY_NAME, SCHEMA_MAGNITUDE -> kind(CatalogPrefix.SCHEMA);
             case ROLE, ROLE_BY_NAME -> kind(CatalogPrefix.ROLE);
             case IS_INITIAL -> kind(CatalogPrefix.CTYPE_MARK);
         };
@@ -82,6 +83,7 @@ enum CatalogLookup {
             case ROUTINES_BY_NAME -> CatalogContents.listed(in.routineNames, 0, (String) key);
             case SCHEMA -> in.namespaces.get((Integer) key);
             case SCHEMA_BY_NAME -> in.namespaceNames.get((String) key);
+            case SCHEMA_MAGNITUDE -> Integer.highestOneBit(in.namespaces.values().size());
             case ROLE -> in.roles.get((Integer) key);
             case ROLE_BY_NAME -> in.roleNames.get((String) key);
             case IS_INITIAL -> in.isInitial();

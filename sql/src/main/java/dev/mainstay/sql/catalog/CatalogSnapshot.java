@@ -7,6 +7,7 @@ import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -272,8 +273,23 @@ public final class CatalogSnapshot implements CatalogView {
     }
 
     @Override
+    public List<Relation> relationsIn(int namespace) {
+        var found =
+                read(CatalogLookup.kind(CatalogPrefix.RELATION))
+                        .relationNames
+                        .between(new Name(namespace, ""), new Name(namespace + 1, ""));
+        found.sort(Comparator.comparingInt(Relation::oid));
+        return found;
+    }
+
+    @Override
     public List<Relation> relationGroup(int group) {
         return read(CatalogLookup.RELATION_GROUP, group).relationGroup(group);
+    }
+
+    @Override
+    public int namespaceCount() {
+        return read(CatalogLookup.SCHEMA_MAGNITUDE, 0).namespaces.values().size();
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class CatalogStore {
     /// The settings of ALTER SYSTEM that apply to this node, as of an epoch.
     private record SystemSettings(long epoch, Map<String, String> values) {}
 
-    private final Map<Integer, CatalogCache> caches = new ConcurrentHashMap<>();
+    final DatabaseCatalogs caches = new DatabaseCatalogs(DatabaseCatalogs.BYTES_KEPT);
     private final AtomicReference<SystemSettings> system =
             new AtomicReference<>(new SystemSettings(0, Map.of()));
 
@@ -40,11 +40,13 @@ public final class CatalogStore {
 
     /// Returns the catalog of the transaction's database, as committed before its snapshot.
     ///
+    /// @param cache that of the transaction's database
     /// @param last the caller's previous result, or null
-    CatalogSnapshot committed(Transaction transaction, @Nullable CatalogSnapshot last) {
-        var cache = caches.computeIfAbsent(transaction.databaseOid(), CatalogCache::new);
+    CatalogSnapshot committed(
+            CatalogCache cache, Transaction transaction, @Nullable CatalogSnapshot last) {
         var catalog = cache.committed(transaction, last);
         if (!catalog.equals(last)) {
+            caches.noteUse(cache);
             note(cache.newest());
         }
         return catalog;
@@ -66,7 +68,7 @@ public final class CatalogStore {
 
     /// Frees the catalogs of dropped databases.
     public void retain(IntPredicate exists) {
-        caches.keySet().removeIf(oid -> oid != BuiltInObjects.FIRST_DATABASE && !exists.test(oid));
+        caches.retain(exists);
         tracking.removeIf(oid -> !exists.test(oid));
     }
 

@@ -83,6 +83,9 @@ public interface CatalogView {
     /// Returns all relations, system ones included.
     Collection<Relation> relations();
 
+    /// Returns the relations of a schema, in the order of their oids.
+    List<Relation> relationsIn(int namespace);
+
     /// The number of consecutive oids in a [#relationGroup].
     int GROUP_OIDS = 64;
 
@@ -92,6 +95,9 @@ public interface CatalogView {
     /// Returns the number of relations, for an estimate. A plan that has asked stays valid until
     /// the number passes a power of two.
     int relationCount();
+
+    /// Like [#relationCount], for schemas.
+    int namespaceCount();
 
     /// Returns the table of an index, or null.
     @Nullable Relation tableOfIndex(int index);

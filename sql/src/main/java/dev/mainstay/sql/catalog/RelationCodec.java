@@ -88,7 +88,7 @@ final class RelationCodec {
         return new Relation(
                 from.number(),
                 from.number(),
-                from.text(),
+                from.name(),
                 RelationKind.of(from.letter()),
                 from.number(),
                 from.list(RelationCodec::column),
@@ -195,20 +195,23 @@ final class RelationCodec {
     }
 
     private static Column column(CatalogFieldReader from) {
-        return new Column(
-                from.number(),
-                from.text(),
-                from.number(),
-                from.number(),
-                from.flag(),
-                from.optional(),
-                IdentityKind.of(from.letter()),
-                from.flag(),
-                from.flag(),
-                from.optional(),
-                from.number(),
-                from.number(),
-                from.texts());
+        var column =
+                new Column(
+                        from.number(),
+                        from.name(),
+                        from.number(),
+                        from.number(),
+                        from.flag(),
+                        from.optional(),
+                        IdentityKind.of(from.letter()),
+                        from.flag(),
+                        from.flag(),
+                        from.optional(),
+                        from.number(),
+                        from.number(),
+                        from.texts());
+        // Equal settings may be in another order, which users see.
+        return column.settings().isEmpty() ? SharedParts.of(column) : column;
     }
 
     private static void index(CatalogFieldWriter to, Index index) {
@@ -239,9 +242,9 @@ final class RelationCodec {
     private static Index index(CatalogFieldReader from) {
         return new Index(
                 from.number(),
-                from.text(),
+                from.name(),
                 from.number(),
-                from.list(RelationCodec::part),
+                SharedParts.of(from.list(RelationCodec::part)),
                 from.numbers(),
                 from.flag(),
                 from.flag(),
@@ -249,7 +252,7 @@ final class RelationCodec {
                 from.optional(),
                 from.flag(),
                 from.flag(),
-                from.text(),
+                from.name(),
                 from.texts(),
                 from.flag(),
                 from.list(CatalogFieldReader::texts),
@@ -314,7 +317,7 @@ final class RelationCodec {
     private static Constraint constraint(CatalogFieldReader from) {
         return new Constraint(
                 from.number(),
-                from.text(),
+                from.name(),
                 ConstraintKind.of(from.letter()),
                 from.numbers(),
                 from.number(),

@@ -40,6 +40,9 @@ public final class SessionCatalog {
 
     private @Nullable Own own;
 
+    /// Keeps the catalog of the session's database in memory: see [DatabaseCatalogs].
+    private @Nullable CatalogCache cache;
+
     /// The last committed catalog that the session has used. Its snapshot may be older than the
     /// catalogs that the node keeps.
     private @Nullable CatalogSnapshot lastCommitted;
@@ -227,7 +230,7 @@ public final class SessionCatalog {
 
     /// Returns the catalog that another, read-only transaction sees, in any database.
     public CatalogSnapshot ofReader(Transaction reader) {
-        return store.committed(reader, null);
+        return store.committed(store.caches.of(reader.databaseOid()), reader, null);
     }
 
     private static byte[] stored(Transaction transaction, Key key) {
@@ -263,7 +266,10 @@ public final class SessionCatalog {
 
     /// Returns the catalog of the transaction's snapshot, without its own changes.
     CatalogSnapshot committed(Transaction transaction) {
-        var committed = store.committed(transaction, lastCommitted);
+        if (cache == null || cache.database != transaction.databaseOid()) {
+            cache = store.caches.of(transaction.databaseOid());
+        }
+        var committed = store.committed(cache, transaction, lastCommitted);
         lastCommitted = committed;
         return committed;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The relations of `pg_catalog` and `information_schema`, as PostgreSQL's own catalog lists them.
@@ -88,6 +89,10 @@ final class SystemRelations {
                         BuiltInObjects.SUPERUSER)
                 .withColumns(List.copyOf(columns))
                 .withDefinition(definition)
-                .withRowType(rowType);
+                .withRowType(rowType)
+                .withOptions(
+                        row.text("relname").equals("pg_stats")
+                                ? Map.of("security_barrier", "true")
+                                : Map.of());
     }
 }

@@ -14,9 +14,10 @@
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles], [RoleKey], [RoleKeys].
-/// - Snapshots: [CatalogStore], [CatalogCache], [SessionCatalog], [CatalogSnapshot],
-///   [CatalogContents], [UserTypes], [RangeTypes], [NewestCatalog], [CatalogHistory],
-///   [CatalogChangedException], [CatalogChange], [PersistentMap], [MentionedOids].
+/// - Snapshots: [CatalogStore], [DatabaseCatalogs], [SharedParts], [CatalogCache],
+///   [SessionCatalog], [CatalogSnapshot], [CatalogContents], [UserTypes], [RangeTypes],
+///   [NewestCatalog], [CatalogHistory], [CatalogChangedException], [CatalogChange],
+///   [PersistentMap], [MentionedOids].
 /// - What outlives DDL: [CatalogReads], [CatalogLookup], [DerivedValues].
 /// - The past: [PastCatalog], [PastTable].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],

@@ -48,6 +48,10 @@ public final class IndexUpgrade {
 
     private static final long PAUSE_NANOS_MAX = Duration.ofMinutes(10).toNanos();
 
+    /// While DDL goes on and nothing is left to do, [#isNeeded] visits so many relations a call on
+    /// average. It is called each second.
+    private static final int RELATIONS_PER_CALL = 1_000;
+
     /// The name of the copy that REINDEX CONCURRENTLY builds, before and after the swap.
     private static final Pattern COPY = Pattern.compile("_cc(new|old)\\d*$");
 
@@ -78,6 +82,9 @@ public final class IndexUpgrade {
 
     private boolean allowedRecords;
 
+    /// The calls of [#isNeeded] that will not look at a changed catalog.
+    private int skipped;
+
     public IndexUpgrade(TransactionManager transactions, Sessions sessions) {
         this.transactions = transactions;
         this.sessions = sessions;
@@ -87,12 +94,19 @@ public final class IndexUpgrade {
     public boolean isNeeded() {
         long epoch = sessions.currentCatalog().epoch();
         boolean allowsRecords = transactions.store().allows(Feature.ENTRY_RECORDS);
-        if (epoch == cleanEpoch && allowsRecords == allowedRecords) {
+        if ((epoch == cleanEpoch || --skipped >= 0) && allowsRecords == allowedRecords) {
             return false;
         }
-        if (catalogs().anyMatch(catalog -> !pending(catalog).isEmpty())) {
-            return true;
+        skipped = 0;
+        int relations = 0;
+        for (var each = catalogs().iterator(); each.hasNext(); ) {
+            var catalog = each.next();
+            if (!pending(catalog).isEmpty()) {
+                return true;
+            }
+            relations += catalog.relationCount();
         }
+        skipped = relations / RELATIONS_PER_CALL;
         failures.clear();
         cleanEpoch = epoch;
         allowedRecords = allowsRecords;

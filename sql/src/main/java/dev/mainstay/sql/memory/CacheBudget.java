@@ -71,4 +71,16 @@ public final class CacheBudget {
         }
         return slot;
     }
+
+    /// Evicts a value that has been replaced, so that its space does not push out others.
+    public synchronized void release(Slot<?> slot) {
+        slot.value = null;
+        for (var each = charges.iterator(); each.hasNext(); ) {
+            var charge = each.next();
+            if (slot.equals(charge.slot.get())) {
+                bytes -= charge.bytes;
+                each.remove();
+            }
+        }
+    }
 }

@@ -24,7 +24,6 @@ final class SystemTableEstimates {
                     Map.entry("pg_constraint", 100),
                     Map.entry("pg_collation", 20),
                     Map.entry("pg_am", 7),
-                    Map.entry("pg_namespace", 5),
                     Map.entry("pg_roles", 10),
                     Map.entry("pg_authid", 10),
                     Map.entry("pg_database", 3),
@@ -33,13 +32,22 @@ final class SystemTableEstimates {
     /// The additional rows for each user-defined relation.
     private static final Map<String, Integer> ROWS_PER_RELATION =
             Map.of(
-                    "pg_class", 3,
-                    "pg_attribute", 12,
-                    "pg_index", 2,
-                    "pg_constraint", 2,
-                    "pg_type", 2,
-                    "pg_attrdef", 1,
-                    "pg_depend", 5);
+                    "pg_class",
+                    3,
+                    "pg_attribute",
+                    12,
+                    "pg_index",
+                    2,
+                    "pg_constraint",
+                    2,
+                    "pg_type",
+                    2,
+                    "pg_attrdef",
+                    1,
+                    "pg_depend",
+                    5,
+                    "pg_statistic",
+                    3);
 
     private static final int BUILT_IN_RELATIONS = 200;
 
@@ -57,7 +65,13 @@ final class SystemTableEstimates {
                     "objid",
                     "refobjid",
                     "tgrelid",
-                    "ev_class");
+                    "ev_class",
+                    "relnamespace",
+                    "starelid",
+                    "polrelid",
+                    "inhrelid",
+                    "inhparent",
+                    "enumtypid");
 
     private static final Set<String> UNIQUE = Set.of("oid", "relname", "indexrelid", "seqrelid");
 
@@ -69,6 +83,9 @@ final class SystemTableEstimates {
     }
 
     static double rows(PlanContext context, Relation relation) {
+        if (relation.name().equals("pg_namespace")) {
+            return context.catalog().namespaceCount();
+        }
         int relations = Math.max(0, context.catalog().relationCount() - BUILT_IN_RELATIONS);
         return ROWS.getOrDefault(relation.name(), 50)
                 + (double) relations * ROWS_PER_RELATION.getOrDefault(relation.name(), 0);

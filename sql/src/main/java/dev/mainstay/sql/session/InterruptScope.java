@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogCache;
+import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
@@ -187,6 +189,8 @@ public final class InterruptScope implements HeapUser.Owner {
                                 || (object instanceof SessionContext other
                                         && other.processId != context.processId)
                                 || object instanceof CatalogSnapshot
+                                || object instanceof CatalogCache
+                                || object instanceof CatalogReads
                                 || object instanceof PgType,
                 MEASURED_OBJECTS_MAX);
     }

@@ -34,8 +34,7 @@ final class AttributeTable {
     static void read(SystemScan request) {
         var pinned = request.oid(RELATION);
         if (pinned == null) {
-            request.catalog()
-                    .relations()
+            request.relations()
                     .forEach(relation -> {
                         relation(request, relation);
                         relation.indexes().forEach(i -> index(request, relation, i));

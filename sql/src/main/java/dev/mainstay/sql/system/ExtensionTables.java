@@ -8,11 +8,18 @@ import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.type.PgArray;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The relations about extensions, and `pg_proc` with the functions of installed extensions.
 final class ExtensionTables {
+
+    private static final List<Integer> OWN_FUNCTIONS =
+            BuiltInProcedures.all().stream()
+                    .filter(function -> function.namespace() == BuiltInObjects.HA)
+                    .map(function -> function.oid())
+                    .toList();
 
     private ExtensionTables() {}
 
@@ -22,19 +29,15 @@ final class ExtensionTables {
             return;
         }
         dependency(request, BuiltInObjects.CLASS_NAMESPACE, BuiltInObjects.HA);
-        RelationTables.each(
-                request,
-                2,
-                (relation, _) -> {
-                    if (relation.namespace() == BuiltInObjects.HA) {
-                        dependency(request, BuiltInObjects.CLASS_RELATION, relation.oid());
-                    }
-                });
-        for (var function : BuiltInProcedures.all()) {
-            if (function.namespace() == BuiltInObjects.HA) {
-                dependency(request, BuiltInObjects.CLASS_PROCEDURE, function.oid());
+        for (var relation :
+                request.oid(2) == null
+                        ? request.catalog().relationsIn(BuiltInObjects.HA)
+                        : request.relationsWith(2)) {
+            if (relation.namespace() == BuiltInObjects.HA) {
+                dependency(request, BuiltInObjects.CLASS_RELATION, relation.oid());
             }
         }
+        OWN_FUNCTIONS.forEach(oid -> dependency(request, BuiltInObjects.CLASS_PROCEDURE, oid));
     }
 
     private static void dependency(SystemScan request, int catalog, int object) {
@@ -62,7 +65,7 @@ final class ExtensionTables {
             var acl = AclItems.of(RestrictedFunctions.initialGrants(function), request.catalog());
             initialPrivileges(request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', acl);
         }
-        for (var relation : request.catalog().relations()) {
+        for (var relation : request.relationsWith(1)) {
             if (CatalogKeys.isBuiltIn(relation.oid())) {
                 initialPrivileges(
                         request,
@@ -145,9 +148,7 @@ final class ExtensionTables {
         @Override
         public void read(SystemScan request) {
             builtIn.read(
-                    new SystemScan(
-                            request.pins(),
-                            request.env(),
+                    request.withRows(
                             row -> request.rows().accept(withAcl(row, request.catalog()))));
             RoutineRows.read(request);
         }

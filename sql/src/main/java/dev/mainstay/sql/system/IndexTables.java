@@ -10,6 +10,7 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -82,8 +83,8 @@ final class IndexTables {
                                 .filter(constraint -> request.wants(1, constraint.oid()))
                                 .filter(constraint -> request.wants(2, constraint.name()))
                                 .forEach(constraint -> constraint(request, relation, constraint)));
-        if (request.oid(8) == null || Objects.equals(request.oid(8), 0)) {
-            for (var object : request.catalog().objects()) {
+        if (request.wantsOtherObjects() && request.wants(8, 0)) {
+            for (var object : request.catalog().objects(CatalogPrefix.TYPE)) {
                 if (object instanceof UserType type && request.wants(9, type.oid())) {
                     type.checks().forEach(check -> ofDomain(request, type, check));
                 }

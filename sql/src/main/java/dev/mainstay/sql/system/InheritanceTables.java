@@ -34,7 +34,11 @@ public final class InheritanceTables {
     }
 
     static void links(SystemScan request) {
-        for (var table : request.catalog().relations()) {
+        var parent = request.oid(1) == null ? request.oid(2) : null;
+        for (var table :
+                parent == null
+                        ? request.relationsWith(1)
+                        : request.catalog().relationsMentioning(parent)) {
             var inheritance = table.inheritance();
             for (int i = 0; i < inheritance.parents().size(); i++) {
                 link(

@@ -19,7 +19,7 @@ public record LargeObjectRows(Env env, SystemTables others) implements SystemTab
     @Override
     public Iterator<@Nullable Object[]> rows(int relation, Map<Integer, @Nullable Object> pins) {
         var first = others.rows(relation, pins);
-        var scan = new SystemScan(pins, env, _ -> {});
+        var scan = new SystemScan(pins, env);
         if (relation == METADATA) {
             return concat(
                     first,

@@ -8,6 +8,13 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The relations about schemas, roles, databases, comments and role settings.
 final class ObjectTables {
@@ -18,7 +25,8 @@ final class ObjectTables {
 
     static void namespaces(SystemScan request) {
         var catalog = request.catalog();
-        for (var namespace : catalog.namespaces()) {
+        for (var namespace :
+                pinned(request, catalog::namespace, catalog::namespace, catalog.namespaces())) {
             if (request.wants(1, namespace.oid()) && request.wants(2, namespace.name())) {
                 var grants = catalog.grants(BuiltInObjects.CLASS_NAMESPACE, namespace.oid(), 0);
                 request.add(
@@ -31,8 +39,24 @@ final class ObjectTables {
         }
     }
 
+    /// Returns the object whose oid or name the scan pins in the first two columns, or else all.
+    private static <T> Collection<T> pinned(
+            SystemScan request,
+            IntFunction<@Nullable T> byOid,
+            Function<String, @Nullable T> byName,
+            Collection<T> all) {
+        var oid = request.oid(1);
+        var name = request.pins().get(2) instanceof String text ? text : null;
+        if (oid == null && name == null) {
+            return all;
+        }
+        T found = oid != null ? byOid.apply(oid) : byName.apply(Objects.requireNonNull(name));
+        return found == null ? List.of() : List.of(found);
+    }
+
     static void roles(SystemScan request) {
-        for (Role role : request.catalog().roles()) {
+        var catalog = request.catalog();
+        for (Role role : pinned(request, catalog::role, catalog::role, catalog.roles())) {
             if (request.wants(1, role.oid()) && request.wants(2, role.name())) {
                 request.add(
                         new SystemRowBuilder(12)
@@ -53,8 +77,10 @@ final class ObjectTables {
     }
 
     static void members(SystemScan request) {
-        for (var object : request.catalog().objects()) {
-            if (object instanceof RoleMembership member) {
+        for (var object : request.catalog().objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
+            if (object instanceof RoleMembership member
+                    && request.wants(1, member.role())
+                    && request.wants(2, member.member())) {
                 request.add(
                         new SystemRowBuilder(4)
                                 .oid(member.role())
@@ -121,7 +147,10 @@ final class ObjectTables {
             BuiltInComments.of(pinned).forEach(comment -> description(request, comment));
         }
         var catalog = request.catalog();
-        for (var object : pinned == null ? catalog.objects() : catalog.mentioning(pinned)) {
+        for (var object :
+                pinned == null
+                        ? catalog.objects(CatalogPrefix.COMMENT)
+                        : catalog.mentioning(pinned)) {
             if (object instanceof Comment comment && !isShared(comment)) {
                 description(request, comment);
             }
@@ -140,7 +169,11 @@ final class ObjectTables {
     }
 
     static void sharedDescriptions(SystemScan request) {
-        for (var object : request.catalog().objects()) {
+        var pinned = request.oid(1);
+        for (var object :
+                pinned == null
+                        ? request.catalog().objects(CatalogPrefix.COMMENT)
+                        : request.catalog().mentioning(pinned)) {
             if (object instanceof Comment comment && isShared(comment)) {
                 request.add(
                         new SystemRowBuilder(3)
@@ -152,7 +185,7 @@ final class ObjectTables {
     }
 
     static void settings(SystemScan request) {
-        for (var object : request.catalog().objects()) {
+        for (var object : request.catalog().objects(CatalogPrefix.ROLE_SETTINGS)) {
             if (object instanceof RoleSettings settings
                     && settings.database() != RoleSettings.SYSTEM) {
                 request.add(
@@ -166,7 +199,7 @@ final class ObjectTables {
 
     static void defaultGrants(SystemScan request) {
         var catalog = request.catalog();
-        for (var object : catalog.objects()) {
+        for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
             if (object instanceof DefaultGrants grants) {
                 request.add(
                         new SystemRowBuilder(5)

@@ -6,7 +6,7 @@ final class PolicyRows {
     private PolicyRows() {}
 
     static void read(SystemScan request) {
-        for (var table : request.catalog().relations()) {
+        for (var table : request.relationsWith(3)) {
             for (var policy : table.rowSecurity().policies()) {
                 request.add(
                         new SystemRowBuilder(8)

@@ -17,7 +17,7 @@ final class PublicationTables {
         tables.put("pg_publication_namespace", PublicationTables::schemas);
         tables.put(
                 "pg_publication_rel",
-                new CachedRelation("pg_publication_rel", PublicationTables::relations));
+                new CachedRelation("pg_publication_rel", PublicationTables::relations, false));
     }
 
     private static void publications(SystemScan request) {

@@ -29,25 +29,18 @@ final class RelationTables {
 
     static void classes(SystemScan request) {
         var catalog = request.catalog();
-        var pinned = request.oid(OID);
-        if (pinned != null) {
-            var relation = catalog.relation(pinned);
-            var table = relation == null ? catalog.tableOfIndex(pinned) : relation;
-            if (table != null) {
-                classes(request, table);
-            }
-            return;
-        }
-        if (request.pins().get(NAME) instanceof String name) {
-            var namespace = request.oid(NAMESPACE);
+        var namespace = request.oid(NAMESPACE);
+        if (request.oid(OID) == null && request.pins().get(NAME) instanceof String name) {
             if (namespace != null) {
                 classes(request, namespace, name);
             } else {
                 catalog.namespaces().forEach(each -> classes(request, each.oid(), name));
             }
-            return;
+        } else if (request.oid(OID) == null && namespace != null) {
+            catalog.relationsIn(namespace).forEach(relation -> classes(request, relation));
+        } else {
+            request.relationsWith(OID).forEach(relation -> classes(request, relation));
         }
-        catalog.relations().forEach(relation -> classes(request, relation));
     }
 
     private static void classes(SystemScan request, int namespace, String name) {
@@ -270,7 +263,7 @@ final class RelationTables {
             SystemScan request, int attribute, BiConsumer<Relation, @Nullable String> action) {
         var pinned = request.oid(attribute);
         if (pinned == null) {
-            for (var relation : request.catalog().relations()) {
+            for (var relation : request.relations()) {
                 action.accept(relation, relation.definition());
             }
             return;

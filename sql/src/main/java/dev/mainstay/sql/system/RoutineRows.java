@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The rows of `pg_proc` for user-defined routines.
 final class RoutineRows {
@@ -21,7 +22,15 @@ final class RoutineRows {
     private RoutineRows() {}
 
     static void read(SystemScan request) {
-        for (var routine : request.catalog().routines()) {
+        var catalog = request.catalog();
+        var oid = request.oid(1);
+        var routines =
+                oid != null
+                        ? Stream.ofNullable(catalog.routine(oid)).toList()
+                        : request.pins().get(2) instanceof String name
+                                ? catalog.routines(name)
+                                : catalog.routines();
+        for (var routine : routines) {
             if (request.wants(1, routine.oid()) && request.wants(2, routine.name())) {
                 add(request, routine);
             }

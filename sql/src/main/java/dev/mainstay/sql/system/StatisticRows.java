@@ -6,28 +6,40 @@ import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_statistic`: what ANALYZE found, in three of PostgreSQL's five slots. `pg_stats` is a view of
 /// it.
-final class StatisticRows {
+final class StatisticRows implements SystemScan.Table {
 
     private static final int MOST_COMMON = 1;
     private static final int HISTOGRAM = 2;
     private static final int CORRELATION = 3;
 
-    private StatisticRows() {}
+    /// The statistics of all tables need not fit into memory.
+    @Override
+    public Iterator<@Nullable Object[]> open(SystemScan request) {
+        return request.oid(1) == null
+                ? RelationGroups.stream(this, request)
+                : request.collect(this).iterator();
+    }
 
-    static void read(SystemScan request) {
+    @Override
+    public void read(SystemScan request) {
         var catalog = request.catalog();
-        var pinned = request.oid(1);
-        for (var table :
-                pinned == null ? catalog.relations() : catalog.relationsMentioning(pinned)) {
+
+        for (var table : request.relationsWith(1)) {
             var summary = catalog.statistics(table.oid());
-            var transaction = request.env().session().current().transaction();
+
             var statistics =
-                    summary == null ? null : StoredStatistics.read(summary, catalog, transaction);
+                    summary == null
+                            ? null
+                            : StoredStatistics.read(
+                                    summary,
+                                    catalog,
+                                    request.env().session().current().transaction());
             if (statistics != null) {
                 add(request, table, statistics);
             }
@@ -37,7 +49,7 @@ final class StatisticRows {
     private static void add(SystemScan request, Relation table, TableStatistics statistics) {
         for (var found : statistics.columns()) {
             var column = table.column(found.attribute());
-            if (request.wants(1, table.oid()) && !column.isDropped()) {
+            if (request.wants(1, table.oid()) && isWanted(request, found) && !column.isDropped()) {
                 add(request, table.oid(), column.type(), found);
             }
         }
@@ -52,6 +64,11 @@ final class StatisticRows {
                 }
             }
         }
+    }
+
+    private static boolean isWanted(SystemScan request, TableStatistics.Column column) {
+        return !(request.pins().get(2) instanceof Number pin)
+                || pin.doubleValue() == column.attribute();
     }
 
     private static void add(

@@ -39,7 +39,7 @@ public final class SystemCatalog implements SystemTables {
                             .flag(state.isCalled())
                             .build());
         } else if (table != null) {
-            table.read(new SystemScan(pins, env, rows::add));
+            return table.open(new SystemScan(pins, env));
         }
         return rows.iterator();
     }
@@ -52,23 +52,23 @@ public final class SystemCatalog implements SystemTables {
 
     private static Map<String, SystemScan.Table> tables() {
         var tables = new HashMap<String, SystemScan.Table>();
-        addCached(tables, "pg_class", RelationTables::classes, "oid", "relname");
-        addCached(tables, "pg_attribute", AttributeTable::read, "attrelid");
-        addCached(tables, "pg_attrdef", RelationTables::defaults, "adrelid");
-        addCached(tables, "pg_rewrite", RelationTables::rules, "ev_class");
+        addGrouped(tables, "pg_class", RelationTables::classes, "oid", "relname", "relnamespace");
+        addGrouped(tables, "pg_attribute", AttributeTable::read, "attrelid");
+        addGrouped(tables, "pg_attrdef", RelationTables::defaults, "adrelid");
+        addGrouped(tables, "pg_rewrite", RelationTables::rules, "ev_class");
         tables.put("pg_sequence", RelationTables::sequences);
-        addCached(tables, "pg_index", IndexTables::indexes, "indexrelid", "indrelid");
-        addCached(tables, "pg_constraint", IndexTables::constraints, "conrelid");
-        addCached(tables, "pg_trigger", TriggerRows::read, "tgrelid");
-        addCached(tables, "pg_policy", PolicyRows::read);
-        addCached(tables, "pg_inherits", InheritanceTables::links);
+        addGrouped(tables, "pg_index", IndexTables::indexes, "indexrelid", "indrelid");
+        addGrouped(tables, "pg_constraint", IndexTables::constraints, "conrelid");
+        addGrouped(tables, "pg_trigger", TriggerRows::read, "tgrelid");
+        addGrouped(tables, "pg_policy", PolicyRows::read, "polrelid");
+        addGrouped(tables, "pg_inherits", InheritanceTables::links, "inhrelid", "inhparent");
         tables.put("pg_partitioned_table", InheritanceTables::keys);
-        addCached(tables, "pg_type", TypeTables::types, "oid");
-        addCached(tables, "pg_enum", TypeTables::labels);
-        addCached(tables, "pg_namespace", ObjectTables::namespaces);
+        addCached(tables, "pg_type", TypeTables::types, "oid", "typname");
+        addCached(tables, "pg_enum", TypeTables::labels, "enumtypid");
+        addCached(tables, "pg_namespace", ObjectTables::namespaces, "oid", "nspname");
         tables.put("pg_collation", CollationRows::read);
         tables.put("pg_authid", ObjectTables::roles);
-        tables.put("pg_auth_members", ObjectTables::members);
+        addCached(tables, "pg_auth_members", ObjectTables::members);
         tables.put("pg_database", ObjectTables::databases);
         tables.put("pg_tablespace", ObjectTables::tablespaces);
         addCached(tables, "pg_description", ObjectTables::descriptions, "objoid");
@@ -76,11 +76,11 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_db_role_setting", ObjectTables::settings);
         tables.put("pg_default_acl", ObjectTables::defaultGrants);
         addCached(tables, "pg_depend", ObjectDependencies::read, "objid", "refobjid");
-        tables.put("pg_init_privs", ExtensionTables::initialPrivileges);
+        addCached(tables, "pg_init_privs", ExtensionTables::initialPrivileges, "objoid");
         tables.put("pg_extension", ExtensionTables::installed);
         tables.put("pg_available_extensions", ExtensionTables::available);
         tables.put("pg_available_extension_versions", ExtensionTables::versions);
-        tables.put("pg_statistic", StatisticRows::read);
+        tables.put("pg_statistic", new StatisticRows());
         tables.put("pg_proc", new ExtensionTables.Procedures());
         tables.put("pg_settings", ServerTables::settings);
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
@@ -145,7 +145,16 @@ public final class SystemCatalog implements SystemTables {
             String name,
             SystemScan.Table source,
             String... keys) {
-        tables.put(name, new CachedRelation(name, source, keys));
+        tables.put(name, new CachedRelation(name, source, false, keys));
+    }
+
+    /// Adds a cached relation whose source obeys [SystemScan#part].
+    private static void addGrouped(
+            Map<String, SystemScan.Table> tables,
+            String name,
+            SystemScan.Table source,
+            String... keys) {
+        tables.put(name, new CachedRelation(name, source, true, keys));
     }
 
     private static void seed(

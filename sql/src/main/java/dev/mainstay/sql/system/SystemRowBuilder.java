@@ -8,12 +8,19 @@ import dev.mainstay.sql.type.Types;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Fills a row from left to right, converting each value to its column's type.
 final class SystemRowBuilder {
 
     private static final int[] FROM_ZERO = {0};
+
+    /// The values of `"char"`, which all cached rows share.
+    private static final String[] LETTERS =
+            IntStream.range(0, 128)
+                    .mapToObj(c -> c == 0 ? "" : Character.toString(c))
+                    .toArray(String[]::new);
 
     private final @Nullable Object[] row;
     private int size;
@@ -39,7 +46,7 @@ final class SystemRowBuilder {
 
     /// Adds a `"char"`; 0 is the empty one.
     SystemRowBuilder letter(char value) {
-        return add(value == 0 ? "" : String.valueOf(value));
+        return add(value < LETTERS.length ? LETTERS[value] : String.valueOf(value));
     }
 
     SystemRowBuilder flag(boolean value) {

@@ -1,7 +1,12 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Env;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,16 +14,69 @@ import org.jspecify.annotations.Nullable;
 /// One scan of a system relation: the pinned column values, and the consumer of the rows.
 ///
 /// @param pins see [dev.mainstay.sql.service.SystemTables]
-record SystemScan(Map<Integer, @Nullable Object> pins, Env env, Consumer<@Nullable Object[]> rows) {
+/// @param part the only relations whose rows are wanted, or null for all rows. An empty list asks
+///   for the rows that describe no relation
+record SystemScan(
+        Map<Integer, @Nullable Object> pins,
+        Env env,
+        CatalogView catalog,
+        @Nullable List<Relation> part,
+        Consumer<@Nullable Object[]> rows) {
 
     /// Produces the rows of one relation.
     @FunctionalInterface
     interface Table {
         void read(SystemScan request);
+
+        /// Returns the rows, instead of passing them to the request's consumer.
+        default Iterator<@Nullable Object[]> open(SystemScan request) {
+            return request.collect(this).iterator();
+        }
     }
 
-    CatalogView catalog() {
-        return env.catalog().ofSnapshot();
+    SystemScan(Map<Integer, @Nullable Object> pins, Env env) {
+        this(pins, env, env.catalog().ofSnapshot(), null, _ -> {});
+    }
+
+    SystemScan withRows(Consumer<@Nullable Object[]> consumer) {
+        return new SystemScan(pins, env, catalog, part, consumer);
+    }
+
+    SystemScan withPart(List<Relation> relations) {
+        return new SystemScan(pins, env, catalog, relations, rows);
+    }
+
+    SystemScan withoutPins() {
+        return new SystemScan(Map.of(), env, catalog, part, rows);
+    }
+
+    /// Returns the rows that a source has for this scan.
+    List<@Nullable Object[]> collect(Table source) {
+        var found = new ArrayList<@Nullable Object[]>();
+        source.read(withRows(found::add));
+        return found;
+    }
+
+    /// Returns the relations to visit if no pin names one.
+    Collection<Relation> relations() {
+        return part == null ? catalog.relations() : part;
+    }
+
+    /// Returns the relation, or the table of the index, whose oid the scan pins in this column.
+    /// Without such a pin it returns [#relations].
+    Collection<Relation> relationsWith(int attribute) {
+        var pinned = oid(attribute);
+        if (pinned == null) {
+            return relations();
+        }
+        var relation = catalog.relation(pinned);
+        var table = relation == null ? catalog.tableOfIndex(pinned) : relation;
+        return table == null ? List.of() : List.of(table);
+    }
+
+    /// Returns whether the scan wants the rows that describe no relation.
+    boolean wantsOtherObjects() {
+        return part == null || part.isEmpty();
     }
 
     void add(SystemRowBuilder cells) {

@@ -15,7 +15,7 @@ final class TextSearchTables {
         tables.put("pg_ts_dict", request -> objects(request, Kind.DICTIONARY));
         tables.put(
                 "pg_ts_config_map",
-                new CachedRelation("pg_ts_config_map", TextSearchTables::mappings));
+                new CachedRelation("pg_ts_config_map", TextSearchTables::mappings, false));
         for (var name : List.of("pg_ts_parser", "pg_ts_template")) {
             tables.put(name, new SeedRows(name, name, Map.of()));
         }

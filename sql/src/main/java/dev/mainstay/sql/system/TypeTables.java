@@ -11,8 +11,11 @@ import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// `pg_type`, `pg_enum` and `pg_range`: the built-in types from their seed, then user-defined types
 /// and the row types of tables.
@@ -55,11 +58,23 @@ final class TypeTables {
             }
             return;
         }
-        for (var type : request.catalog().types()) {
+        for (var type : named(request)) {
             if (Types.of(type.oid()) == null && request.wants(NAME, type.name())) {
                 type(request, type);
             }
         }
+    }
+
+    /// Returns the types that have the pinned name, or else all types.
+    private static Collection<PgType> named(SystemScan request) {
+        var catalog = request.catalog();
+        if (!(request.pins().get(NAME) instanceof String name)) {
+            return catalog.types();
+        }
+        return catalog.namespaces().stream()
+                .flatMap(schema -> Stream.ofNullable(catalog.type(schema.oid(), name)))
+                .sorted(Comparator.comparingInt(PgType::oid))
+                .toList();
     }
 
     private static void type(SystemScan request, PgType type) {
@@ -174,7 +189,11 @@ final class TypeTables {
     }
 
     static void labels(SystemScan request) {
-        for (var object : request.catalog().objects()) {
+        var pinned = request.oid(2);
+        for (var object :
+                pinned == null
+                        ? request.catalog().objects(CatalogPrefix.TYPE)
+                        : request.catalog().mentioning(pinned)) {
             if (object instanceof UserType type && request.wants(2, type.oid())) {
                 // PostgreSQL renumbers the labels when no float is left between two of them.
                 boolean isRenumbered =

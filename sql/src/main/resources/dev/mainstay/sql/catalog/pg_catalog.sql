@@ -183,8 +183,7 @@ FROM pg_statistic s
 WHERE CASE c.relkind WHEN 'i' THEN pg_has_role(c.relowner, 'usage')
     ELSE has_column_privilege(c.oid, a.attnum, 'select') END
     AND NOT row_security_active(CASE c.relkind
-        WHEN 'i' THEN (SELECT i.indrelid FROM pg_index i WHERE i.indexrelid = c.oid) ELSE c.oid END)
-OFFSET 0;
+        WHEN 'i' THEN (SELECT i.indrelid FROM pg_index i WHERE i.indexrelid = c.oid) ELSE c.oid END);
 
 CREATE VIEW pg_policies AS
 SELECT n.nspname AS schemaname, c.relname AS tablename, p.polname AS policyname,

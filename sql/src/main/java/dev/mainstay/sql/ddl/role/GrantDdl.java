@@ -102,11 +102,7 @@ public final class GrantDdl {
                     }
                 }
                 targets.addAll(restrictedFunctions(statement.objtype(), namespace));
-                // System relations are in no index of the catalog's objects.
-                for (var relation :
-                        BuiltInObjects.isFixed(namespace)
-                                ? ddl.view().relations()
-                                : ddl.view().relationsMentioning(namespace)) {
+                for (var relation : ddl.view().relationsIn(namespace)) {
                     boolean isSequence = relation.kind() == RelationKind.SEQUENCE;
                     boolean isWanted =
                             switch (statement.objtype()) {

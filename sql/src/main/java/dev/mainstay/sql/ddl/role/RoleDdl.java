@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.role;
 
+import dev.mainstay.sql.access.RoleGraph;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
@@ -263,20 +264,11 @@ public final class RoleDdl {
     }
 
     private @Nullable RoleMembership membership(int role, int member) {
-        for (var object : ddl.view().objects()) {
-            if (object instanceof RoleMembership m && m.role() == role && m.member() == member) {
-                return m;
-            }
-        }
-        return null;
+        return (RoleMembership) ddl.view().object(new RoleMembership(role, member, 0, false).key());
     }
 
     private boolean isIn(int whole, int part) {
-        return ddl.view().objects().stream()
-                .anyMatch(object ->
-                        object instanceof RoleMembership m
-                                && m.member() == part
-                                && (m.role() == whole || isIn(whole, m.role())));
+        return part != whole && RoleGraph.of(ddl.view()).isMember(part, whole);
     }
 
     private void join(int role, int member, boolean isAdmin) {
@@ -372,7 +364,7 @@ public final class RoleDdl {
     void set(int database, int role, VariableSetStmt set, String key) {
         var values = new LinkedHashMap<String, String>();
         RoleSettings known = null;
-        for (var object : ddl.view().objects()) {
+        for (var object : ddl.view().objects(CatalogPrefix.ROLE_SETTINGS)) {
             if (object instanceof RoleSettings s && s.database() == database && s.role() == role) {
                 known = s;
                 values.putAll(s.values());
