@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// More sessions run statements than admission control has slots.
 class OverloadTest {
 
-    private static final int CROWD = 12 * Runtime.getRuntime().availableProcessors();
+    private static final int CROWD = 56 + 10 * Runtime.getRuntime().availableProcessors();
 
     private final Sessions sessions = DevServer.sessions(CROWD + 10);
     private final PgPort server = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});

@@ -7,7 +7,10 @@ import java.util.concurrent.ScheduledExecutorService;
 /// of long statements leaves the short ones their slots. Thread-safe.
 public final class AdmissionControl implements AutoCloseable {
 
-    /// More than one, because it takes a moment to notice that a holder waits.
+    /// Queueing costs a short statement a further context switch, so a pool of the usual size should
+    /// never queue.
+    private static final int SHORT_EXTRA = 48;
+
     private static final int SHORT_PER_PROCESSOR = 8;
 
     private static final int LONG_PER_PROCESSOR = 2;
@@ -16,7 +19,7 @@ public final class AdmissionControl implements AutoCloseable {
     final AdmissionQueue longStatements;
 
     public AdmissionControl(int processors, ScheduledExecutorService timer) {
-        shortStatements = new AdmissionQueue(processors * SHORT_PER_PROCESSOR, timer);
+        shortStatements = new AdmissionQueue(SHORT_EXTRA + processors * SHORT_PER_PROCESSOR, timer);
         longStatements = new AdmissionQueue(processors * LONG_PER_PROCESSOR, timer);
     }
 

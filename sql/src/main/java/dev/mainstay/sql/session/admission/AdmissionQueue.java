@@ -28,7 +28,7 @@ final class AdmissionQueue {
     private static final long HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /// From this age on, the holder is made to look at its time slice in every [Interrupts#check].
-    private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /// So many urgent tickets may pass the first other one.
     private static final int PASSES_MAX = 15;
@@ -85,10 +85,12 @@ final class AdmissionQueue {
 
     /// Grants a ticket a slot, or queues it. Its thread is unparked when it is granted.
     void enter(Ticket ticket, boolean isUrgent) {
-        if (waiting == 0 && tryGrant(ticket)) {
-            return;
+        if (waiting == 0) {
+            if (tryGrant(ticket)) {
+                return;
+            }
+            revokeFromWaiters();
         }
-        revokeFromWaiters();
         synchronized (this) {
             (isUrgent ? urgent : others).add(ticket);
             waiting = urgent.size() + others.size();
