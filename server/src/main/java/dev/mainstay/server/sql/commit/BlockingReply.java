@@ -1,6 +1,7 @@
 package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.server.gateway.WakeUp;
+import dev.mainstay.support.SessionPolls;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,8 @@ final class BlockingReply<T> implements WakeUp<T> {
         }
     }
 
-    /// Like [#take()], but runs `check`, which may throw, every 25 ms while it waits.
+    /// Like [#take()], but runs `check`, which may throw, every 25 ms while it waits, or less often
+    /// if many threads wait.
     T take(Runnable check) throws InterruptedException {
         waiter = Thread.currentThread();
         var given = value;
@@ -58,7 +60,7 @@ final class BlockingReply<T> implements WakeUp<T> {
                 throw new InterruptedException();
             }
             check.run();
-            LockSupport.parkNanos(this, CHECK_NANOS);
+            SessionPolls.park(CHECK_NANOS);
             given = value;
         }
         return given;

@@ -17,6 +17,7 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class CommitSender {
                 return id.low();
             }
             CommitVerdicts.requireWritable(gateway);
-            if (!deadline.park(GatewayWaits.POLL)) {
+            if (!SessionPolls.park(deadline, GatewayWaits.POLL)) {
                 throw unavailable("this node has just started");
             }
         }

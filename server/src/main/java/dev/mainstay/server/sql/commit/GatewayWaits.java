@@ -12,6 +12,7 @@ import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.support.Deadline;
 import dev.mainstay.support.LsnText;
+import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -36,8 +37,8 @@ final class GatewayWaits {
         if (Long.compareUnsigned(lsn(), lsn) >= 0) {
             return;
         }
-        if (!Deadline.in(timeout)
-                .awaitUninterruptibly(APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
+        if (!SessionPolls.await(
+                deadline(), APPLY_POLL, () -> Long.compareUnsigned(lsn(), lsn) >= 0)) {
             throw new SqlException(
                             SqlState.QUERY_CANCELED,
                             "timed out while waiting for target LSN " + LsnText.of(lsn))
@@ -95,7 +96,7 @@ final class GatewayWaits {
     }
 
     void awaitStart(Deadline deadline) {
-        if (!deadline.awaitUninterruptibly(POLL, () -> !gateway.isStarting())) {
+        if (!SessionPolls.await(deadline, POLL, () -> !gateway.isStarting())) {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
                     .withDetail("This node has not caught up with the others yet.");
@@ -119,7 +120,7 @@ final class GatewayWaits {
                 }
             }
             checkNotCutOff();
-            if (!deadline.park(POLL)) {
+            if (!SessionPolls.park(deadline, POLL)) {
                 throw unavailable("no leader is known");
             }
         }

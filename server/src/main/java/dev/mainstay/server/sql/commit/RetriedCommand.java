@@ -7,9 +7,9 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// A command of the engine's own, which outlasts a slow cluster: after a timeout it is proposed
 /// again under the same id, as long as a leader is known. The state machine executes the id once.
@@ -49,7 +49,7 @@ final class RetriedCommand {
                         ? new Outcome.NotApplied(new ProposalFailure.Unknown(reason(why)))
                         : outcome;
             }
-            LockSupport.parkNanos(FULL_QUEUE_NANOS);
+            SessionPolls.park(FULL_QUEUE_NANOS);
             reply = new BlockingReply<>();
             gateway.write(command, Deadline.in(timeout), reply);
         }

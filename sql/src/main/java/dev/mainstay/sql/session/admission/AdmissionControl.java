@@ -7,8 +7,8 @@ import java.util.concurrent.ScheduledExecutorService;
 /// of long statements leaves the short ones their slots. Thread-safe.
 public final class AdmissionControl implements AutoCloseable {
 
-    /// Queueing costs a short statement a further context switch, so a pool of the usual size should
-    /// never queue.
+    /// Queueing costs a short statement a further context switch, so a pool of the usual size
+    /// should never queue.
     private static final int SHORT_EXTRA = 48;
 
     private static final int SHORT_PER_PROCESSOR = 8;

@@ -14,12 +14,12 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Executes WAIT FOR LSN, which returns when this node has applied the commits up to an LSN.
@@ -128,7 +128,7 @@ final class WaitCommand {
                 return timedOut(target, now, options);
             }
             context.cancellation.check();
-            LockSupport.parkNanos(POLL_NANOS);
+            SessionPolls.park(POLL_NANOS);
         }
     }
 

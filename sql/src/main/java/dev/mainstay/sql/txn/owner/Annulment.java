@@ -4,8 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.support.SessionPolls;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Ensures that a commit can no longer be applied, before the locks that protect it are released.
 public final class Annulment {
@@ -21,7 +21,7 @@ public final class Annulment {
                 store.annul(id);
                 return;
             } catch (SqlException _) {
-                LockSupport.parkNanos(RETRY_NANOS);
+                SessionPolls.park(RETRY_NANOS);
             }
         }
     }

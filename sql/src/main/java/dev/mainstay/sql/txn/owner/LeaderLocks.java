@@ -15,6 +15,7 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.support.Deadline;
+import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -391,9 +392,10 @@ public final class LeaderLocks {
             checkWanted();
             try {
                 if (term.grace.getCount() == 0) {
-                    LockSupport.parkNanos(TURN_NANOS);
+                    SessionPolls.park(TURN_NANOS);
                 } else {
-                    var _ = term.grace.await(TURN_NANOS, TimeUnit.NANOSECONDS);
+                    SessionPolls.pause(
+                            TURN_NANOS, nanos -> term.grace.await(nanos, TimeUnit.NANOSECONDS));
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -2,8 +2,8 @@ package dev.mainstay.sql.txn.owner;
 
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.support.SessionPolls;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// The backoff of one request for locks while no leader serves it. One thread.
 final class LeaderRetry {
@@ -31,7 +31,7 @@ final class LeaderRetry {
             throw StatementErrors.noLeader()
                     .withDetail("This node cannot ask the leader for locks.");
         }
-        LockSupport.parkNanos(RETRY_NANOS + Math.min(waited / 16, 10 * RETRY_NANOS));
+        SessionPolls.park(RETRY_NANOS + Math.min(waited / 16, 10 * RETRY_NANOS));
         triedNanos = System.nanoTime();
     }
 }

@@ -1,0 +1,65 @@
+package dev.mainstay.support;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/// The pauses of polls that every session of a node may make at once, for example during an
+/// election. A thousand threads that each wake every 5 ms would take the processors from the work
+/// for which they wait. So a pause grows with the number of threads that pause. Thread-safe.
+public final class SessionPolls {
+
+    /// Up to so many threads pause as briefly as they ask.
+    private static final int FEW = 64;
+
+    /// Bounds the wake-ups of all further threads to 20,000 a second.
+    private static final long NANOS_PER_THREAD = TimeUnit.MICROSECONDS.toNanos(50);
+
+    private static final long STRETCHED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final AtomicInteger PAUSING = new AtomicInteger();
+
+    /// A wait with a timeout.
+    public interface Pause<E extends Exception> {
+        void run(long nanos) throws E;
+    }
+
+    private SessionPolls() {}
+
+    /// Runs a wait with a timeout of `nanos`, or with a longer one.
+    public static <E extends Exception> void pause(long nanos, Pause<E> pause) throws E {
+        try {
+            pause.run(stretch(nanos, PAUSING.incrementAndGet()));
+        } finally {
+            PAUSING.decrementAndGet();
+        }
+    }
+
+    static long stretch(long nanos, int threads) {
+        long wanted = Math.max(nanos * threads / FEW, (threads - FEW) * NANOS_PER_THREAD);
+        return Math.max(nanos, Math.min(wanted, STRETCHED_NANOS_MAX));
+    }
+
+    public static void park(long nanos) {
+        pause(nanos, LockSupport::parkNanos);
+    }
+
+    /// See [Deadline#park].
+    public static boolean park(Deadline end, Duration pause) {
+        boolean hasTime = !end.hasPassed();
+        pause(pause.toNanos(), nanos -> end.park(Duration.ofNanos(nanos)));
+        return hasTime;
+    }
+
+    /// See [Deadline#awaitUninterruptibly].
+    public static boolean await(Deadline end, Duration pause, BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (!park(end, pause)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}
