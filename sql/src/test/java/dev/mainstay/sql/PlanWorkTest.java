@@ -163,6 +163,15 @@ class PlanWorkTest {
     }
 
     @Test
+    void preparedSearch_isPlannedForItsWord() {
+        ask(
+                "prepare search (text) as select * from t where to_tsvector('simple', body) @@"
+                        + " to_tsquery($1) order by ref desc limit 10");
+        assertWork(15, "execute search('the')");
+        assertWork(15, "execute search('w77')");
+    }
+
+    @Test
     void policyWithExists_isHashedOnlyForManyRows() {
         underPolicy(
                 "p",

@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
 
 /// Decides whether a nested loop caches the rows of its right side. PostgreSQL's counterparts are
@@ -20,7 +21,7 @@ final class LoopCaching {
     private static final double CACHED_ROWS_MAX = 20_000;
 
     private final QueryLevel level;
-    private final IdentityHashMap<Path.Scan, Double> distinctKeys = new IdentityHashMap<>();
+    private final IdentityHashMap<Path, Double> distinctKeys = new IdentityHashMap<>();
 
     LoopCaching(QueryLevel level) {
         this.level = level;
@@ -52,15 +53,22 @@ final class LoopCaching {
     /// the result is that of an average run.
     Path memoized(Path left, Path right) {
         double runs = left.cost().rows();
+        var table =
+                switch (right) {
+                    case Path.Scan scan -> scan.table();
+                    case Path.Children children -> children.table();
+                    default -> null;
+                };
         if (runs < LEFT_ROWS_MIN
-                || !(right instanceof Path.Scan scan)
+                || table == null
                 || level.isVolatile
                 || level.planning.locksRows
                 || !level.planning.costs.isEnabled("enable_memoize")) {
             return right;
         }
         var cost = right.cost();
-        double distinct = distinctKeys.computeIfAbsent(scan, this::distinctKeys);
+        double distinct =
+                distinctKeys.computeIfAbsent(right, _ -> distinctKeys(table, right.applied()));
         double keys = -distinct * Math.expm1(-runs / distinct);
         double misses = keys / runs;
         if (misses > MISSES_MAX || keys * Math.max(1, cost.rows()) > CACHED_ROWS_MAX) {
@@ -74,10 +82,10 @@ final class LoopCaching {
     }
 
     /// Estimates how many different sets of parameter values a scan can get.
-    private double distinctKeys(Path.Scan scan) {
+    private double distinctKeys(BaseTable table, List<Clause> joinClauses) {
         var columns = new HashSet<Expr>();
-        scan.joinClauses().forEach(clause -> collect(clause.expression, scan, columns));
-        scan.table().lateralParameters.forEach(assign -> collect(assign.value(), scan, columns));
+        joinClauses.forEach(clause -> collect(clause.expression, table, columns));
+        table.lateralParameters.forEach(assign -> collect(assign.value(), table, columns));
         var estimates = new ColumnEstimates(level);
         double distinct = 1;
         for (var column : columns) {
@@ -90,10 +98,10 @@ final class LoopCaching {
         return Math.min(distinct, Long.MAX_VALUE);
     }
 
-    private static void collect(Expr expression, Path.Scan scan, Set<Expr> columns) {
-        if (expression instanceof Expr.Var column && column.entry() != scan.table().entry) {
+    private static void collect(Expr expression, BaseTable table, Set<Expr> columns) {
+        if (expression instanceof Expr.Var column && column.entry() != table.entry) {
             columns.add(column);
         }
-        ExprTree.each(expression, child -> collect(child, scan, columns));
+        ExprTree.each(expression, child -> collect(child, table, columns));
     }
 }

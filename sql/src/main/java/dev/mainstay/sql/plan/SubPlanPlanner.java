@@ -20,12 +20,9 @@ final class SubPlanPlanner {
     private static final int HASHED_EXISTS_MAX = 32;
 
     /// A few lookups are never worth the risk that the hash table is larger than estimated.
-    private static final int CORRELATED_RUNS_MIN = Thresholds.of(20, 1);
+    private static final double HASHING_COST_MIN = 4;
 
     private static final int CORRELATED_RUNS_MAX = Thresholds.of(Integer.MAX_VALUE, 2);
-
-    /// An EXISTS that costs less for each outer row does not begin with a hash table.
-    private static final double HASHED_EXISTS_COST_MIN = 2;
 
     /// The hash table of an EXISTS is slow once it spills, so it is only for so many estimated
     /// rows.
@@ -57,8 +54,8 @@ final class SubPlanPlanner {
     }
 
     /// Plans a correlated EXISTS as a hashed IN too. How often an expression will be evaluated is
-    /// unknown, so the hash table is built only when the correlated runs have cost as much as it
-    /// will. That is at most twice the cost of the better choice.
+    /// unknown, so the hash table is built only when the correlated runs have cost twice as much as
+    /// it will. That is at most a few times the cost of the better choice.
     private Expr withHashed(
             Expr.SubLink link, Expr.SubPlan correlated, ExpressionPreprocessor preprocessor) {
         var in =
@@ -72,19 +69,14 @@ final class SubPlanPlanner {
         if (hashed == null || !hashed.isHashed() || cost(hashed).rows() > HASHED_EXISTS_ROWS_MAX) {
             return correlated;
         }
-        double each = Math.max(IndexPaths.SEEK, Costs.firstRow(cost(correlated)));
         double filling = cost(hashed).total() + cost(hashed).rows() * Costs.TUPLE;
-        if (cost(correlated).total() >= HASHED_EXISTS_COST_MIN
-                && cost(hashed).total() < 2 * cost(correlated).total()) {
-            return new Expr.BooleanTest(hashed, true, false, 0);
-        }
+        // An outer row without a partner pays for a whole run.
+        double runs =
+                (2 * filling + HASHING_COST_MIN)
+                        / Math.max(IndexPaths.SEEK, cost(correlated).total());
         return correlated.withAlternative(
                 new Expr.SubPlan.Alternative(
-                        hashed,
-                        Math.clamp(
-                                (long) (filling / each),
-                                CORRELATED_RUNS_MIN,
-                                CORRELATED_RUNS_MAX)));
+                        hashed, Math.clamp((long) runs, 1, CORRELATED_RUNS_MAX)));
     }
 
     private Plan.Cost cost(Expr.SubPlan subPlan) {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// index's tokens. So one estimator serves text search, trigrams, arrays, jsonb and ranges.
 /// PostgreSQL's counterparts are `tsmatchsel` and `arraycontsel`.
 final class TokenSelectivity {
+    /// If a token has a greater share of the rows, the plan depends on which one is sought.
+    private static final double COMMON_MIN = 0.02;
+
     private final PlanContext context;
 
     /// The index that was noted last for each key, which is that of the partition being planned.
@@ -73,6 +76,12 @@ final class TokenSelectivity {
                 Math.min(
                         Selectivity.DEFAULT_EQUAL,
                         0.25 / Math.sqrt(ColumnEstimates.rows(context, source.relation())));
+        if (operand == null
+                && known != null
+                && !known.common().isEmpty()
+                && known.frequencies().getFirst() > COMMON_MIN) {
+            context.noteSkewedColumn();
+        }
         var query =
                 operand == null ? null : new TokenMatcher(source).query(search, operand.value());
         if (query != null && query.isAll()) {
