@@ -354,4 +354,21 @@ class StaleIndexEntriesTest {
         run(replace + "'select $1::date + 1 / 0'");
         assertThat(values("select count(*) from pg_index where not indisvalid")).isEqualTo("2");
     }
+
+    @Test
+    void indexWithInclude_ofFormat3_storesItsValuesOnlyAfterReindex() {
+        replica.setFormat(3);
+        run(
+                "create table covered (k int, v text); create index covering on covered (k) include"
+                        + " (v)");
+        run("insert into covered values (1, 'old'); set enable_seqscan = off");
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        var query = "select v from covered where k = 1";
+        run("update covered set v = 'new'");
+        assertThat(ask("explain " + query)).contains("Index Scan");
+        assertThat(values(query)).isEqualTo("new");
+        run("reindex index concurrently covering");
+        assertThat(ask("explain " + query)).contains("Index Only Scan");
+        assertThat(values(query)).isEqualTo("new");
+    }
 }

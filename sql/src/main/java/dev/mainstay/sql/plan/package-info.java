@@ -37,9 +37,9 @@
 ///   [DistinctPlanner].
 /// - Writes and locks: [ModifyPlanner], [ArbiterIndexes], [RowRuleReader], [RowLockPlanner],
 ///   [RecheckPlanner].
-/// - Estimates: [Costs], [Selectivity], [SampledSelectivity], [ColumnEstimates],
-///   [SystemTableEstimates], [Statistics], [CatalogStatistics], [SizedStatistics]; for ANALYZE
-///   [TableSample] and [ColumnSample].
+/// - Estimates: [Costs], [Selectivity], [SampledSelectivity], [TokenSelectivity],
+///   [ColumnEstimates], [SystemTableEstimates], [Statistics], [CatalogStatistics],
+///   [SizedStatistics]; for ANALYZE [TableSample] and [ColumnSample].
 /// - Partitions and inheritance: [ChildPaths], [ChildPlans], [PartitionMatcher],
 ///   [PartitionPruning].
 ///
