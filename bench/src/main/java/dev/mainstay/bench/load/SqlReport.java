@@ -110,7 +110,7 @@ record SqlReport(String command, List<String> systems, List<SqlResult> results) 
             rows.add(row(result.label(), ratio, result.cells(opponent), ours));
         }
         var blank = List.of("", "", "");
-        for (var set : List.of("query:", "TPC-H")) {
+        for (var set : List.of("run 1 of query:", "query:", "run 1 of large:", "large:", "TPC-H")) {
             var logs =
                     results.stream()
                             .filter(result -> result.label().startsWith(set))

@@ -48,6 +48,7 @@ final class SqlSuites {
             """;
 
     private final Options options;
+    private final ReportQueries queries;
     private final Load accounts = tables("bulk: pgbench -i", (side, _) -> side.initialize());
     private final Load sales = tables("bulk: INSERT ... SELECT", script("sales-tables.sql"));
 
@@ -57,6 +58,7 @@ final class SqlSuites {
 
     SqlSuites(Options options) {
         this.options = options;
+        queries = new ReportQueries(Duration.ofSeconds(options.number("query-limit")));
     }
 
     /// Returns the suites with only the loads that `--loads` selects.
@@ -87,12 +89,16 @@ final class SqlSuites {
 
     private List<SqlSuite> onLoopback() {
         var tpch = tables("tables of TPC-H", script("tpch-tables.sql"));
+        var large = tables("bulk: a large table", script("large-tables.sql"));
         return List.of(
                 newCluster(),
                 shortTransactions(),
                 sysbench(),
                 tpcc(),
+                firstRuns(sales, "sales-queries.sql"),
                 queries("report queries", sales, "sales-queries.sql"),
+                firstRuns(large, "large-queries.sql"),
+                queries("large table", large, "large-queries.sql"),
                 queries("TPC-H", tpch, "tpch-queries.sql"),
                 bulk());
     }
@@ -182,8 +188,18 @@ final class SqlSuites {
                 });
     }
 
+    /// Returns a suite that runs each query once and without a warm-up.
+    private SqlSuite firstRuns(Load tables, String file) {
+        var loads = new ArrayList<Load>();
+        for (var query : ReportQueries.parse(text(file))) {
+            var name = "run 1 of " + query.name();
+            Trial trial = (side, _) -> queries.repeat(side, query, Duration.ZERO);
+            loads.add(new Load(name, name, Kind.QUERY, new Schedule(0, 1, 0), Step.NONE, trial));
+        }
+        return new SqlSuite("first runs", List.of(tables), loads, Step.NONE);
+    }
+
     private SqlSuite queries(String name, Load tables, String file) {
-        var queries = new ReportQueries(Duration.ofSeconds(options.number("query-limit")));
         var loads = new ArrayList<Load>();
         for (var query : ReportQueries.parse(text(file))) {
             // There are many queries, so each gets a tenth of a load's time.

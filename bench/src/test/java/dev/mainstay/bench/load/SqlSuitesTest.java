@@ -22,7 +22,8 @@ class SqlSuitesTest {
     @Test
     void loads_haveDistinctLabels_andIncludeAllQueries() {
         assertThat(labels()).doesNotHaveDuplicates();
-        assertThat(labels("--loads", "query")).hasSize(10);
+        assertThat(labels("--loads", "query,-run 1")).hasSize(10);
+        assertThat(labels("--loads", "run 1 of")).hasSize(13);
         assertThat(labels("--loads", "TPC-H")).hasSize(22);
     }
 
