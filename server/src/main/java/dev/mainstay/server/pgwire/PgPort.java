@@ -262,6 +262,9 @@ public final class PgPort implements AutoCloseable {
 
     void attach(PgConnection connection) {
         attached.add(connection);
+        if (attached.size() > FutexHash.THREADS_MAX) {
+            FutexHash.enlarge();
+        }
     }
 
     void detach(PgConnection connection) {

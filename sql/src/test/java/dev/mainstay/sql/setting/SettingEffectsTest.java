@@ -17,7 +17,7 @@ class SettingEffectsTest {
         var code = sources("src/main/java") + sources("../server/src/main/java");
         var listed = new ArrayList<Pattern>();
         var names =
-                Pattern.compile("`([a-z_*]+)`")
+                Pattern.compile("`([a-z_.*]+)`")
                         .matcher(Files.readString(Path.of("../docs/reference/settings.md")));
         while (names.find()) {
             listed.add(Pattern.compile(names.group(1).replace("*", ".*")));
