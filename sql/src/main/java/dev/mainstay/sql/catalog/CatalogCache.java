@@ -1,13 +1,18 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the committed catalog of one database. All sessions share the newest snapshot, which is
@@ -18,6 +23,9 @@ public final class CatalogCache {
     /// the DDL of all others.
     private static final int FOLLOWED_MAX = Thresholds.of(1_000, 2);
 
+    private static final Duration LOAD_WAIT_MAX = Duration.ofSeconds(30);
+    private static final long POLL_MILLIS = 50;
+
     /// The revision of a stored key.
     private record Stored(Key key, long revision) {}
 
@@ -26,6 +34,10 @@ public final class CatalogCache {
             long epoch, PersistentMap<Key, Stored> stored, CatalogSnapshot snapshot) {}
 
     final int database;
+
+    /// Held while the newest catalog is loaded. Otherwise each of the sessions that connect after a
+    /// start would build a copy of its own.
+    private final ReentrantLock loading = new ReentrantLock();
 
     /// Any session that sees a newer epoch replaces it. Races are harmless, since snapshots of one
     /// epoch are equal.
@@ -51,6 +63,22 @@ public final class CatalogCache {
     CatalogSnapshot committed(Transaction transaction, @Nullable CatalogSnapshot last) {
         var row = transaction.getCommitted(CatalogKeys.EPOCH.bytes());
         long epoch = row == null ? 0 : row.revision();
+        var known = find(epoch, last);
+        if (known != null) {
+            return known;
+        }
+        boolean isLocked = epoch > newest.epoch && lock();
+        try {
+            known = find(epoch, last);
+            return known != null ? known : loadAndKeep(transaction, row, epoch);
+        } finally {
+            if (isLocked) {
+                loading.unlock();
+            }
+        }
+    }
+
+    private @Nullable CatalogSnapshot find(long epoch, @Nullable CatalogSnapshot last) {
         var known = newest;
         if (known.epoch == epoch) {
             return known.snapshot;
@@ -59,9 +87,30 @@ public final class CatalogCache {
         if (other.epoch == epoch) {
             return other.snapshot;
         }
-        if (last != null && last.epoch() == epoch) {
-            return last;
+        return last != null && last.epoch() == epoch ? last : null;
+    }
+
+    /// Waits for the session that is loading. Returns false if that session seems to be stuck.
+    private boolean lock() {
+        var end = Deadline.in(LOAD_WAIT_MAX);
+        try {
+            while (!loading.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                Interrupts.check();
+                if (end.hasPassed()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
         }
+    }
+
+    private CatalogSnapshot loadAndKeep(
+            Transaction transaction, @Nullable StoredValue row, long epoch) {
+        var known = newest;
+        var other = older;
         var base = known.epoch > epoch && other.epoch < epoch && other.epoch != 0 ? other : known;
         var loaded = load(transaction, row, base);
         if (epoch > newest.epoch) {

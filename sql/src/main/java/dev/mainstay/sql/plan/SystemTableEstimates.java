@@ -47,7 +47,9 @@ final class SystemTableEstimates {
                     "pg_depend",
                     5,
                     "pg_statistic",
-                    3);
+                    3,
+                    "pg_sequence",
+                    1);
 
     private static final int BUILT_IN_RELATIONS = 200;
 

@@ -8,7 +8,12 @@ import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 class SessionCatalogTest {
@@ -73,6 +78,30 @@ class SessionCatalogTest {
 
         assertThat(one.statement().namespace("theirs")).isNotNull();
         assertThat(one.statement().namespace("mine")).isNotNull();
+    }
+
+    @Test
+    void sessionsThatStartTogether_loadOneCatalog() throws Exception {
+        for (int i = 0; i < 2_000; i++) {
+            one.create("s" + i);
+        }
+        one.commit();
+        var started = new CatalogStore();
+        var barrier = new CyclicBarrier(4);
+        Callable<CatalogSnapshot> connect =
+                () -> {
+                    var transaction = transactions.begin(Isolation.READ_COMMITTED, true, 0);
+                    transaction.beginStatement(true);
+                    barrier.await();
+                    return new SessionCatalog(started).snapshot(transaction);
+                };
+        var loaded = new HashSet<CatalogSnapshot>();
+        try (var threads = Executors.newFixedThreadPool(4)) {
+            for (var result : threads.invokeAll(Collections.nCopies(4, connect))) {
+                loaded.add(result.get());
+            }
+        }
+        assertThat(loaded).hasSize(1);
     }
 
     @Test
