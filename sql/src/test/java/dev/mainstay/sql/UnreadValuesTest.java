@@ -87,7 +87,10 @@ class UnreadValuesTest {
 
     @Test
     void sizesNullTestsAndDroppedRows_readNoChunk() {
+        run("create domain note as text; create table notes as select body::note from t");
         destroyChunks(_ -> true);
+        assertThat(ask("select sum(octet_length(body)) from notes"))
+                .isEqualTo(ask("select sum(octet_length(body)) from inline"));
         assertAlike(
                 "select body is null, octet_length(body), length(raw), body = 'x', raw <> '' from"
                         + " T",
@@ -155,6 +158,20 @@ class UnreadValuesTest {
                 """);
         assertThat(ask("select a[1][3], a[1][4], a[2][99], a[2][100], a[-1], b[100] from arrays"))
                 .isEqualTo("|4|é99|||-99\n||||a|\n");
+        for (var slice :
+                List.of(
+                        "[2:][3:5]",
+                        "[:1][98:200]",
+                        "[0:0]",
+                        "[-9:0]",
+                        "[:]",
+                        "[3:2]",
+                        "[1:1][1:1][1:1]",
+                        "[null:1]")) {
+            var query = "select (%s)%3$s, (%s)%3$s from arrays";
+            assertThat(ask(query.formatted("a", "b", slice)))
+                    .isEqualTo(ask(query.formatted("a::text::text[]", "b::text::int[]", slice)));
+        }
         destroyChunks(number -> number > 0);
         assertThat(ask("select cardinality(a), array_dims(a), array_ndims(a) from arrays"))
                 .isEqualTo("198|[1:2][1:99]|2\n3|[-1:1]|1\n");

@@ -2,6 +2,7 @@ package dev.mainstay.sql.memory;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A `ByteArrayOutputStream` that asks for room on the heap before it grows. A small value can have
 /// a huge binary form, since an array may refer to one long text millions of times.
@@ -31,6 +32,24 @@ public final class CheckedByteStream extends ByteArrayOutputStream {
         reserve(length);
         System.arraycopy(bytes, from, buf, count, length);
         count += length;
+    }
+
+    /// Writes four bytes, big-endian. Unlike the inherited methods, it takes no lock.
+    public void putInt(int value) {
+        reserve(Integer.BYTES);
+        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+            buf[count++] = (byte) (value >> shift);
+        }
+    }
+
+    /// Writes bytes behind their length, or the length -1 for null, as the wire protocol does.
+    public void putCounted(byte @Nullable [] bytes) {
+        putInt(bytes == null ? -1 : bytes.length);
+        if (bytes != null) {
+            reserve(bytes.length);
+            System.arraycopy(bytes, 0, buf, count, bytes.length);
+            count += bytes.length;
+        }
     }
 
     private void reserve(int more) {

@@ -5,11 +5,15 @@ import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.BytesCodec;
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.DomainCodec;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Nesting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TextCodec;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.ValueLimit;
 import java.lang.invoke.MethodHandles;
@@ -387,7 +391,17 @@ abstract class ValueFormat {
 
         @Override
         @Nullable PgType elementType() {
-            return type.codec() instanceof ArrayCodec array ? array.element() : null;
+            return base(type.codec()) instanceof ArrayCodec array ? array.element() : null;
+        }
+
+        @Override
+        boolean isOctets() {
+            var base = base(type.codec());
+            return base instanceof TextCodec || base instanceof BytesCodec;
+        }
+
+        private static Codec base(Codec codec) {
+            return codec instanceof DomainCodec domain ? base(domain.base()) : codec;
         }
 
         @Override

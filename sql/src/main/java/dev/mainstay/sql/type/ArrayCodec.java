@@ -6,9 +6,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
@@ -144,22 +141,18 @@ public record ArrayCodec(PgType element) implements Codec {
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var array = (PgArray) value;
-        var bytes = new CheckedByteStream(20 + array.elements().length * 8);
-        try (var out = new DataOutputStream(bytes)) {
-            out.writeInt(array.dimensions());
-            out.writeInt(hasNull(array) ? 1 : 0);
-            out.writeInt(array.elementType().oid());
-            for (int i = 0; i < array.dimensions(); i++) {
-                out.writeInt(array.lengths()[i]);
-                out.writeInt(array.lowerBounds()[i]);
-            }
-            for (var part : array.elements()) {
-                BinaryInput.write(out, array.elementType(), part, form);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        var out = new CheckedByteStream(20 + array.elements().length * 8);
+        out.putInt(array.dimensions());
+        out.putInt(hasNull(array) ? 1 : 0);
+        out.putInt(array.elementType().oid());
+        for (int i = 0; i < array.dimensions(); i++) {
+            out.putInt(array.lengths()[i]);
+            out.putInt(array.lowerBounds()[i]);
         }
-        return bytes.toByteArray();
+        for (var part : array.elements()) {
+            out.putCounted(part == null ? null : form.apply(array.elementType().codec(), part));
+        }
+        return out.toByteArray();
     }
 
     private static boolean hasNull(PgArray array) {

@@ -5,13 +5,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedText;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads values in the binary wire format, with PostgreSQL's checks.
@@ -71,24 +68,6 @@ public final class BinaryInput {
         var bytes = new byte[length];
         in.get(bytes);
         return reader.read(type.codec(), bytes, typmod);
-    }
-
-    /// Writes a length-prefixed value.
-    ///
-    /// @param form [Codec#encode] for a client, or [Codec#store] for storage
-    static void write(
-            DataOutputStream out,
-            PgType type,
-            @Nullable Object value,
-            BiFunction<Codec, Object, byte[]> form)
-            throws IOException {
-        if (value == null) {
-            out.writeInt(-1);
-        } else {
-            var bytes = form.apply(type.codec(), value);
-            out.writeInt(bytes.length);
-            out.write(bytes);
-        }
     }
 
     public static String text(byte[] utf8) {

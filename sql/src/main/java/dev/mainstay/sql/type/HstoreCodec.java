@@ -106,7 +106,7 @@ final class HstoreCodec implements Codec {
     public byte[] encode(Object value) {
         var pairs = (Hstore) value;
         var out = new CheckedByteStream(4 + 24 * pairs.size());
-        write(out, pairs.size());
+        out.putInt(pairs.size());
         for (int i = 0; i < pairs.size(); i++) {
             Interrupts.check();
             write(out, pairs.keys()[i]);
@@ -115,18 +115,8 @@ final class HstoreCodec implements Codec {
         return out.toByteArray();
     }
 
-    private static void write(CheckedByteStream out, int number) {
-        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
-    }
-
     private static void write(CheckedByteStream out, @Nullable String text) {
-        if (text == null) {
-            write(out, -1);
-        } else {
-            var bytes = CheckedText.encode(text, StandardCharsets.UTF_8);
-            write(out, bytes.length);
-            out.writeBytes(bytes);
-        }
+        out.putCounted(text == null ? null : CheckedText.encode(text, StandardCharsets.UTF_8));
     }
 
     @Override

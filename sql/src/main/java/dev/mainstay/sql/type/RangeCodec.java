@@ -3,9 +3,6 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -94,18 +91,15 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
         if (range.isEmpty()) {
             return new byte[] {EMPTY};
         }
-        var bytes = new CheckedByteStream(32);
-        try (var out = new DataOutputStream(bytes)) {
-            out.write(flags(range));
-            for (var bound : new Bound[] {range.lower(), range.upper()}) {
-                if (!bound.isInfinite()) {
-                    BinaryInput.write(out, element, bound.value(), Codec::encode);
-                }
+        var out = new CheckedByteStream(32);
+        out.write(flags(range));
+        for (var bound : new Bound[] {range.lower(), range.upper()}) {
+            var limit = bound.value();
+            if (limit != null) {
+                out.putCounted(element.codec().encode(limit));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
+        return out.toByteArray();
     }
 
     private static int flags(PgRange range) {

@@ -4,9 +4,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.memory.CheckedByteStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -158,20 +155,17 @@ public record RecordCodec(int type, List<Field> fields, boolean acceptsShort) im
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var row = (PgRecord) value;
-        var bytes = new CheckedByteStream(32);
-        try (var out = new DataOutputStream(bytes)) {
-            out.writeInt((int) row.types().stream().filter(type -> !isDropped(type)).count());
-            for (int i = 0; i < row.fields().length; i++) {
-                var type = row.types().get(i);
-                if (!isDropped(type)) {
-                    out.writeInt(type.oid());
-                    BinaryInput.write(out, type, row.fields()[i], form);
-                }
+        var out = new CheckedByteStream(32);
+        out.putInt((int) row.types().stream().filter(type -> !isDropped(type)).count());
+        for (int i = 0; i < row.fields().length; i++) {
+            var type = row.types().get(i);
+            if (!isDropped(type)) {
+                out.putInt(type.oid());
+                var field = row.fields()[i];
+                out.putCounted(field == null ? null : form.apply(type.codec(), field));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
+        return out.toByteArray();
     }
 
     /// Compares the fields in order. NULL sorts last.

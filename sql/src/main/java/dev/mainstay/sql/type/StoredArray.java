@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes that [ArrayCodec] has stored, or their beginning. The bounds or one element are read
+/// The bytes that [ArrayCodec] has stored, or their beginning. The bounds or some elements are read
 /// without decoding the other elements.
 public final class StoredArray {
 
@@ -47,14 +47,19 @@ public final class StoredArray {
         return count;
     }
 
-    /// Returns the element with this offset in row-major order.
-    public @Nullable Object element(int offset) {
+    /// Returns `count` elements in row-major order, from the one with this offset.
+    public @Nullable Object[] elements(int offset, int count) {
         var in = ByteBuffer.wrap(bytes);
         int at = FIXED_BYTES + DIMENSION_BYTES * in.getInt();
         for (int i = 0; i < offset; i++) {
             // The length of NULL is -1.
             at += Integer.BYTES + Math.max(in.getInt(at), 0);
         }
-        return BinaryInput.value(in.position(at), elementType, -1, BinaryInput.Reader.STORED);
+        in.position(at);
+        @Nullable Object[] elements = new @Nullable Object[count];
+        for (int i = 0; i < count; i++) {
+            elements[i] = BinaryInput.value(in, elementType, -1, BinaryInput.Reader.STORED);
+        }
+        return elements;
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.StoredArray;
 import org.jspecify.annotations.Nullable;
 
 /// Reads elements and slices of arrays. A subscript out of range yields NULL or an empty array,
@@ -60,6 +61,29 @@ final class ArrayAccess {
             elements[i] = array.elements()[source(i, starts, lengths, array.lengths())];
         }
         return new PgArray(array.elementType(), lengths, ones, elements);
+    }
+
+    /// Decodes the entries of the first dimension that a slice touches, and keeps their subscripts.
+    static PgArray covering(
+            StoredArray stored, @Nullable Integer[] lower, @Nullable Integer[] upper) {
+        var bounds = stored.bounds();
+        if (bounds.dimensions() == 0) {
+            return bounds;
+        }
+        var lengths = bounds.lengths().clone();
+        var lowerBounds = bounds.lowerBounds().clone();
+        int first = lowerBounds[0];
+        int last = first + lengths[0] - 1;
+        int from = Math.max(bound(lower, 0, first), first);
+        int to = Math.min(bound(upper, 0, last), last);
+        if (from > to) {
+            return PgArray.of(bounds.elementType());
+        }
+        int width = stored.cardinality() / lengths[0];
+        lengths[0] = to - from + 1;
+        lowerBounds[0] = from;
+        var elements = stored.elements((from - first) * width, lengths[0] * width);
+        return new PgArray(bounds.elementType(), lengths, lowerBounds, elements);
     }
 
     /// Returns a bound of a slice, or the array's own if none was given.

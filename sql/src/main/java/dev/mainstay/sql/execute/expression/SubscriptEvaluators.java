@@ -79,7 +79,7 @@ final class SubscriptEvaluators {
             var stored = array instanceof UnreadValue large ? large.array(Integer.MAX_VALUE) : null;
             if (stored != null) {
                 int offset = ArrayAccess.offset(stored.bounds(), places);
-                return offset < 0 ? null : stored.element(offset);
+                return offset < 0 ? null : stored.elements(offset, 1)[0];
             }
             return UnreadValue.resolve(array) instanceof PgArray whole
                     ? ArrayAccess.element(whole, places)
@@ -120,13 +120,24 @@ final class SubscriptEvaluators {
 
     private static Evaluator slice(
             Evaluator container, @Nullable Evaluator[] lower, @Nullable Evaluator[] upper) {
+        var unread = Evaluators.unread(container);
         return (left, right) -> {
-            if (!(container.value(left, right) instanceof PgArray array)) {
+            var array = unread.value(left, right);
+            if (array == null) {
                 return null;
             }
             var from = slicePlaces(lower, left, right);
             var to = slicePlaces(upper, left, right);
-            return from == null || to == null ? null : ArrayAccess.slice(array, from, to);
+            if (from == null || to == null) {
+                return null;
+            }
+            var stored = array instanceof UnreadValue large ? large.array(Integer.MAX_VALUE) : null;
+            if (stored != null) {
+                return ArrayAccess.slice(ArrayAccess.covering(stored, from, to), from, to);
+            }
+            return UnreadValue.resolve(array) instanceof PgArray whole
+                    ? ArrayAccess.slice(whole, from, to)
+                    : null;
         };
     }
 
