@@ -183,6 +183,14 @@ class UnreadValuesTest {
     }
 
     @Test
+    void aNumberOfADomain_isCompared_ifItLiesOutsideItsRow() {
+        replica.setRowBytesMax(2);
+        run("create domain small as int; create domain big as bigint");
+        run("create table numbers as select 5::small as a, 6::big as b");
+        assertThat(ask("select a > 0 from numbers where a = 5 and b = 6::bigint")).isEqualTo("t\n");
+    }
+
+    @Test
     void aSortedCursor_readsItsValues_afterTheirRowsWereDeleted() {
         run("begin; update t set body = body || '!' where id = 3");
         var expected = ask("select body from t order by id + 0 offset 1");

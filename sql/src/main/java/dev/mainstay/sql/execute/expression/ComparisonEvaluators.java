@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.type.UnreadValue;
 import org.jspecify.annotations.Nullable;
 
 /// Fast comparisons of integers and texts. `accepted` says which outcomes are true: bit 0 less, bit
@@ -44,7 +45,7 @@ final class ComparisonEvaluators {
 
         @Override
         public boolean isTrue(@Nullable Object[] left, @Nullable Object[] right) {
-            return left[column] instanceof Integer x
+            return UnreadValue.resolve(left[column]) instanceof Integer x
                     && holds(Integer.compare(x, constant), accepted);
         }
     }
@@ -58,7 +59,8 @@ final class ComparisonEvaluators {
 
         @Override
         public boolean isTrue(@Nullable Object[] left, @Nullable Object[] right) {
-            return left[column] instanceof Long x && holds(Long.compare(x, constant), accepted);
+            return UnreadValue.resolve(left[column]) instanceof Long x
+                    && holds(Long.compare(x, constant), accepted);
         }
     }
 
