@@ -72,9 +72,13 @@ public final class SpillCursor {
         return (isDescending ? order >= 0 : order < 0) ? key : null;
     }
 
+    /// May return null if `spilledKey` comes first anyway.
     private byte @Nullable [] nextOnHeap() {
         if (isDescending) {
             return map.heap.lowerKey(place);
+        }
+        if (spilledKey != null && map.isBelowHeap(spilledKey)) {
+            return null;
         }
         return isPlaceIncluded ? map.heap.ceilingKey(place) : map.heap.higherKey(place);
     }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -57,6 +58,9 @@ public final class SpillMap implements AutoCloseable {
     /// No key of the map is greater. A scan in key order thus finds its next row absent at once.
     private byte[] highest = {};
 
+    /// No key on the heap is less. A scan of the runs thus rarely searches the heap.
+    private byte[] lowestOnHeap = {};
+
     /// The last key that no run had. A statement looks up each key several times.
     private byte @Nullable [] absent;
 
@@ -89,6 +93,7 @@ public final class SpillMap implements AutoCloseable {
     /// full.
     public void add(byte[] key, long tag, byte @Nullable [] value) {
         var version = new Version(tag, value);
+        lowestOnHeap = heap.isEmpty() || isBelowHeap(key) ? key : lowestOnHeap;
         order.add(
                 heap.compute(key, (_, before) -> new HeapVersion(key, sequence, version, before)));
         sequence++;
@@ -124,8 +129,13 @@ public final class SpillMap implements AutoCloseable {
 
     /// Like [#find], but ignores the versions that were spilled.
     public @Nullable Version findOnHeap(byte[] key, LongPredicate test) {
-        var newest = heap.isEmpty() || isAboveAll(key) ? null : heap.get(key);
+        var newest = heap.isEmpty() || isAboveAll(key) || isBelowHeap(key) ? null : heap.get(key);
         return newest == null ? null : newest.find(test);
+    }
+
+    /// Whether a key precedes all that were added since the last spill.
+    boolean isBelowHeap(byte[] key) {
+        return Arrays.compareUnsigned(key, lowestOnHeap) < 0;
     }
 
     private boolean isAboveAll(byte[] key) {
@@ -262,6 +272,24 @@ public final class SpillMap implements AutoCloseable {
             }
             runs.add(writer.finish(order.getFirst().sequence, 0));
         }
+        clearHeap();
+    }
+
+    /// Writes versions without values straight into a new run, for a caller that merges by
+    /// [#dueMerge] and [#finish]. A failure adds none of them.
+    ///
+    /// @param tags in strictly ascending order of their keys
+    public void addRun(List<Map.Entry<byte[], Integer>> tags) {
+        flush();
+        try (var writer = new RunWriter(files.get(), tags.size())) {
+            long next = sequence;
+            for (var entry : tags) {
+                writer.add(entry.getKey(), next++, entry.getValue(), null);
+            }
+            runs.add(writer.finish(sequence, 0));
+        }
+        sequence += tags.size();
+        highest = isAboveAll(tags.getLast().getKey()) ? tags.getLast().getKey() : highest;
         clearHeap();
     }
 

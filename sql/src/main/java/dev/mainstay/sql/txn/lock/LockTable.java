@@ -8,6 +8,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,7 +55,10 @@ public final class LockTable {
     /// A transaction, or the advisory locks of a session.
     public static final class Owner {
         private final long term;
-        final Set<LockQueue> held = new HashSet<>();
+
+        /// In the order of the grants, which is often that of the keys, so that a spill sorts
+        /// little.
+        final Set<LockQueue> held = new LinkedHashSet<>();
 
         /// The size of `held` after the last spill.
         int unspillable;

@@ -5,7 +5,9 @@ import dev.mainstay.sql.spill.RunCompaction;
 import dev.mainstay.sql.spill.SpillMap;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.LongPredicate;
@@ -47,14 +49,12 @@ public final class SpilledLocks implements AutoCloseable {
         changes = new SpillMap(heapLimit, temp);
     }
 
-    /// Adds the modes of each key. Fails with 53100 on a full disk, and may then have added them.
-    public synchronized void addAll(Map<Key, Integer> locks) {
-        if (isDiskFull) {
-            flush();
-        }
-        locks.forEach((key, modes) -> changes.add(key.bytes(), modes, null));
+    /// Adds the modes of one or more different keys, and sorts the list. Fails with 53100 on a full
+    /// disk.
+    public synchronized void addAll(List<Map.Entry<byte[], Integer>> locks) {
+        locks.sort(Map.Entry.comparingByKey(Arrays::compareUnsigned));
+        write(() -> changes.addRun(locks));
         count += locks.size();
-        flush();
     }
 
     /// Releases all but the given modes of a key. Returns false, and keeps the modes, if a disk
@@ -69,7 +69,7 @@ public final class SpilledLocks implements AutoCloseable {
             }
             // The node's heap is not asked, since that may wait.
             if (changes.isAboveLimit()) {
-                flush();
+                write(changes::flush);
             }
         } catch (SqlException _) {
             return false;
@@ -111,9 +111,9 @@ public final class SpilledLocks implements AutoCloseable {
         return piece;
     }
 
-    private void flush() {
+    private void write(Runnable newRun) {
         isDiskFull = true;
-        changes.flush();
+        newRun.run();
         isDiskFull = false;
         var compaction = isMerging ? null : changes.dueMerge();
         if (compaction != null) {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.txn.lock;
 import dev.mainstay.sql.spill.TempDirectory;
 import dev.mainstay.sql.txn.lock.LockTable.Owner;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -32,10 +33,10 @@ final class SpilledOwners {
         if ((owner.held.size() - owner.unspillable) * LockTable.LOCK_BYTES <= heapLimit) {
             return;
         }
-        var rows = new HashMap<Key, Integer>();
+        var rows = new ArrayList<Map.Entry<byte[], Integer>>();
         for (var queue : owner.held) {
             if (isSpillable(queue)) {
-                rows.put(queue.key, queue.holders.getOrDefault(owner, 0));
+                rows.add(Map.entry(queue.key.bytes(), queue.holders.getOrDefault(owner, 0)));
             }
         }
         if (!rows.isEmpty()) {

@@ -12,6 +12,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,15 +86,20 @@ final class HeldLocks {
     }
 
     private void spill() {
-        var rows = new HashMap<>(recent);
-        rows.keySet().removeIf(key -> !LockRequest.isRow(key));
+        var rows = new ArrayList<Map.Entry<byte[], Integer>>();
+        recent.forEach((key, modes) -> {
+            if (LockRequest.isRow(key)) {
+                rows.add(Map.entry(key.bytes(), modes));
+            }
+        });
         if (!rows.isEmpty()) {
             var older =
                     Objects.requireNonNullElseGet(spilled, () -> new SpilledLocks(temp, heapLimit));
             spilled = older;
-            rows.keySet().forEach(key -> reservations.put(LockRequest.reservation(key), 0));
+            rows.forEach(
+                    row -> reservations.put(LockRequest.reservation(Key.wrap(row.getKey())), 0));
             older.addAll(rows);
-            rows.keySet().forEach(recent::remove);
+            recent.keySet().removeIf(LockRequest::isRow);
         }
         unspillable = recent.size();
     }
