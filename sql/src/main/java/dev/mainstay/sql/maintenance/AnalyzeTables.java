@@ -53,7 +53,7 @@ public final class AnalyzeTables {
     private static final List<String> OFF = List.of("off", "false", "0");
 
     /// A larger table is sampled instead of scanned, and its number of rows is an estimate.
-    private static final long SCANNED_BYTES_MAX = 128 << 20;
+    private static final long SCANNED_BYTES_MAX = 32 << 20;
 
     private final TransactionManager transactions;
     private final StatementContext work;
