@@ -65,8 +65,11 @@ public final class KeySorter implements AutoCloseable {
 
     private static int commonLength(byte[] one, byte[] other, int lengthMax) {
         int length = Math.min(lengthMax, other.length);
-        int differs = Arrays.mismatch(one, 0, length, other, 0, length);
-        return differs < 0 ? length : differs;
+        int common = 0;
+        while (common < length && one[common] == other[common]) {
+            common++;
+        }
+        return common;
     }
 
     /// Does all the work that precedes the last merge. No [#add] may follow.

@@ -27,6 +27,7 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
 
     private final Gateway gateway;
     private final LongConsumer pacing;
+    private final BulkRevisions loads;
     private final Duration timeout;
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
@@ -39,7 +40,8 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     private record InFlight(RetriedCommand command, Consumer<Verdict> check) {}
 
     /// @param pacing waits until the members can take so many bytes
-    BulkCommands(Gateway gateway, LongConsumer pacing, Duration timeout) {
+    BulkCommands(Gateway gateway, LongConsumer pacing, BulkRevisions loads, Duration timeout) {
+        this.loads = loads;
         this.gateway = gateway;
         this.pacing = pacing;
         this.timeout = timeout;
@@ -49,7 +51,8 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     public void send(Command command, long bytes, Consumer<Verdict> check) {
         awaitAllBut(isYielding() ? 0 : IN_FLIGHT_MAX - 1);
         pacing.accept(bytes);
-        inFlight.add(new InFlight(new RetriedCommand(gateway, command, timeout), check));
+        inFlight.add(
+                new InFlight(new RetriedCommand(gateway, command, timeout, loads::note), check));
     }
 
     @Override
@@ -71,10 +74,12 @@ final class BulkCommands implements ReplicatedStore.Pipeline {
     }
 
     /// Takes the revisions before and after a command. A gap since the last command shows that
-    /// another transaction has committed.
+    /// another transaction has committed, unless other loads account for it.
     private void observe(long before, long after) {
         yielding =
-                revision != 0 && before > revision ? YIELDING_COMMANDS : Math.max(0, yielding - 1);
+                revision != 0 && !loads.areFewLoads(revision, before)
+                        ? YIELDING_COMMANDS
+                        : Math.max(0, yielding - 1);
         revision = Math.max(revision, after);
     }
 

@@ -33,6 +33,7 @@ final class BulkPacing {
     private final Gateway gateway;
     private final LeaderLink link;
     private final Duration timeout;
+    private final BulkRevisions loads = new BulkRevisions();
     private final Map<MemberId, MemberProgress> reports = new ConcurrentHashMap<>();
 
     /// The members to which a request for a report is on its way.
@@ -51,7 +52,7 @@ final class BulkPacing {
 
     /// Opens a paced pipeline for the commands of one load or one large transaction.
     BulkCommands open() {
-        return new BulkCommands(gateway, this::await, timeout);
+        return new BulkCommands(gateway, this::await, loads, timeout);
     }
 
     /// Waits until the members can take a command of this size. Obeys [Interrupts].

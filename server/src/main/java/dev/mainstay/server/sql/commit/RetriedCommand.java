@@ -3,6 +3,7 @@ package dev.mainstay.server.sql.commit;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.server.gateway.WakeUp;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.statemachine.command.Command;
@@ -10,6 +11,7 @@ import dev.mainstay.support.Deadline;
 import dev.mainstay.support.SessionPolls;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// A command of the engine's own, which outlasts a slow cluster: after a timeout it is proposed
 /// again under the same id, as long as a leader is known. The state machine executes the id once.
@@ -27,11 +29,22 @@ final class RetriedCommand {
 
     /// Proposes the command, without waiting.
     RetriedCommand(Gateway gateway, Command command, Duration timeout) {
+        this(gateway, command, timeout, _ -> {});
+    }
+
+    /// @param observer gets the outcome of the first attempt as soon as there is one, on any thread
+    RetriedCommand(Gateway gateway, Command command, Duration timeout, Consumer<Outcome> observer) {
         this.gateway = gateway;
         this.command = command;
         this.timeout = timeout;
         firstDeadline = Deadline.in(timeout);
-        gateway.write(command, firstDeadline, reply);
+        var first = reply;
+        WakeUp<Outcome> done =
+                outcome -> {
+                    observer.accept(outcome);
+                    first.accept(outcome);
+                };
+        gateway.write(command, firstDeadline, done);
     }
 
     /// Waits for the last outcome. A refusal after an attempt in doubt is reported as unknown.

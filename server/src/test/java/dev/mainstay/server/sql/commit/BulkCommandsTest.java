@@ -34,12 +34,13 @@ class BulkCommandsTest {
     private final List<Long> proposed = new ArrayList<>();
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<Long> paced = new ArrayList<>();
+    private final BulkRevisions loads = new BulkRevisions();
     private final BulkCommands bulk;
     private Verdict next = DONE;
 
     BulkCommandsTest() {
         gateway.answerWrites(this::answer);
-        bulk = new BulkCommands(gateway, paced::add, Duration.ofNanos(1));
+        bulk = new BulkCommands(gateway, paced::add, loads, Duration.ofNanos(1));
     }
 
     private Outcome answer(Command command) {
@@ -105,6 +106,21 @@ class BulkCommandsTest {
                 .isPositive()
                 .isLessThan(BulkPacing.pauseNanos(1, 1 << 20) / 10);
         assertThat(BulkPacing.pauseNanos(50, 1 << 20)).isEqualTo(BulkPacing.pauseNanos(2, 1 << 20));
+    }
+
+    @Test
+    void aLoad_doesNotYieldToAFewOtherLoads_butToMany() {
+        var other = new BulkCommands(gateway, paced::add, loads, Duration.ofNanos(1));
+        for (long revision = 2; revision <= 17; revision++) {
+            next = new Verdict.Committed(revision, true);
+            var sender = revision == 17 || (revision <= 10 && revision % 2 == 0) ? bulk : other;
+            sender.send(new Command.Unstage(new TxnId(0, revision), 1, 1), 1, verdicts::add);
+            sender.finish();
+
+            assertThat(bulk.isYielding())
+                    .as("at " + revision)
+                    .isEqualTo(revision < 6 || revision == 17);
+        }
     }
 
     @Test
