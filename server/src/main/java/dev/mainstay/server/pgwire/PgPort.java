@@ -46,6 +46,9 @@ public final class PgPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PgPort.class);
     private static final int BACKLOG = 4096;
 
+    private static final int CHECKED_PER_CALL = 128;
+    private static final int SKIPPED_CHECKS_MAX = 10;
+
     /// See [PendingConnections].
     private static final int PENDING_MAX = 500;
 
@@ -71,6 +74,9 @@ public final class PgPort implements AutoCloseable {
 
     /// The connections that are not parked.
     private final Set<PgConnection> attached = ConcurrentHashMap.newKeySet();
+
+    /// Belongs to the caller of [#checkClients].
+    private int skippedChecks;
 
     private final Executor threads;
     private final ThrottledWarnings warnings = new ThrottledWarnings();
@@ -374,6 +380,11 @@ public final class PgPort implements AutoCloseable {
     ///
     /// @param now by [System#nanoTime]
     public void checkClients(long now) {
+        // Many connections are checked less often, so that their number does not raise the cost.
+        if (++skippedChecks <= Math.min(attached.size() / CHECKED_PER_CALL, SKIPPED_CHECKS_MAX)) {
+            return;
+        }
+        skippedChecks = 0;
         for (var connection : attached) {
             connection.checkAuthenticationTimeout(now);
             connection.checkClient(now);

@@ -37,16 +37,32 @@ public final class SessionSignals implements BackendSignals {
 
     @Override
     public boolean send(Signal signal, @Nullable String member, int processId) {
+        var target = member == null ? findHere(processId) : findOn(member, processId);
+        if (target == null) {
+            return false;
+        }
+        checkAllowed(signal, target.role);
+        // A statement that relieves an overloaded node must not queue behind its targets.
+        context.admission.leave();
+        context.attempt.forbid();
+        context.client.audit(new AuditedChange(signal + " SESSION", Integer.toString(processId)));
+        return !ask(member, new SignalSession(signal, processId)).isEmpty();
+    }
+
+    private @Nullable Connected findHere(int processId) {
+        var session = context.node.find(processId);
+        return session == null
+                ? null
+                : new Connected(null, processId, context.view().role(session.context().loginRole));
+    }
+
+    private @Nullable Connected findOn(String member, int processId) {
         for (var row : ask(member, SessionReport.ACTIVITY)) {
             if (row.get("pid") instanceof Integer id && id == processId) {
-                checkAllowed(signal, MemberRows.roleOf(row, context.view()));
-                context.attempt.forbid();
-                context.client.audit(
-                        new AuditedChange(signal + " SESSION", Integer.toString(processId)));
-                return !ask(member, new SignalSession(signal, processId)).isEmpty();
+                return new Connected(member, processId, MemberRows.roleOf(row, context.view()));
             }
         }
-        return false;
+        return null;
     }
 
     @Override

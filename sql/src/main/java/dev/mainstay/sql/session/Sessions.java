@@ -165,6 +165,10 @@ public final class Sessions implements Backends, AutoCloseable {
         open.remove(processId);
     }
 
+    @Nullable Session find(int processId) {
+        return open.get(processId);
+    }
+
     boolean has(int processId) {
         return open.containsKey(processId);
     }

@@ -18,6 +18,9 @@ public final class Admission {
 
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /// For so many further slices a statement goes before those that have run longer.
+    private static final int URGENT_SLICES = 10;
+
     /// Reading the processor time is a system call, which short statements never make.
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -39,6 +42,9 @@ public final class Admission {
 
     /// Volatile: the session's thread sets it while it queues.
     private volatile @Nullable Thread waiter;
+
+    /// How many time slices the session has used up since it entered.
+    private long slices;
 
     private int stride;
     private int skipped;
@@ -65,6 +71,7 @@ public final class Admission {
     /// @param isUrgent whether other sessions may be waiting for this one's locks
     public void enter(boolean isUrgent) {
         if (isEnabled && ticket == null) {
+            slices = 0;
             await(control.shortStatements, isUrgent);
         }
     }
@@ -105,7 +112,7 @@ public final class Admission {
         sliceBegan = sliceBegan == UNKNOWN ? total : sliceBegan;
         long used = total - sliceBegan;
         if (used >= SLICE_NANOS) {
-            await(control.longStatements, false);
+            await(control.longStatements, ++slices <= URGENT_SLICES);
         } else if (used >= MEASURE_NANOS
                 && queue.equals(control.shortStatements)
                 && !queue.isHeldBy(held)) {

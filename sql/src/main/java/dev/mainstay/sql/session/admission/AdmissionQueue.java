@@ -1,6 +1,8 @@
 package dev.mainstay.sql.session.admission;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.support.Deadline;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +75,10 @@ final class AdmissionQueue {
 
     /// The slot whose holder the kernel is asked about next. Belongs to the timer.
     private int probed;
+
+    /// Outlasts an overdue slot, so that its holder is reached even after a revocation. Belongs to
+    /// the timer.
+    private Deadline raisedUntil = Deadline.now();
 
     AdmissionQueue(int size, ScheduledExecutorService timer) {
         this.slots = new AtomicReferenceArray<>(size);
@@ -176,17 +182,18 @@ final class AdmissionQueue {
 
     /// Revokes slots, again and again while any thread queues.
     private void sweep() {
-        boolean hasOverdue = false;
         try {
             revokeFromWaiters();
             revokeFromSleepers();
-            hasOverdue = revokeFromOldest();
+            if (revokeFromOldest()) {
+                raisedUntil = Deadline.in(Duration.ofNanos(OVERDUE_NANOS));
+            }
             dispatch();
         } finally {
             synchronized (this) {
                 isSweeping = false;
-                setRaised(hasOverdue && waiting > 0 && !timer.isShutdown());
-                if (waiting > 0) {
+                setRaised(!raisedUntil.hasPassed() && !timer.isShutdown());
+                if (waiting > 0 || hasRaised) {
                     scheduleSweep();
                 }
             }
