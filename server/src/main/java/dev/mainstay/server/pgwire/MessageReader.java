@@ -61,6 +61,10 @@ final class MessageReader {
         return (buffer[next] & 0xFF) == first;
     }
 
+    void awaitFirstByte() throws IOException {
+        fill(1);
+    }
+
     /// Consumes and returns all buffered bytes.
     byte[] takeAll() {
         var taken = Arrays.copyOfRange(buffer, next, end);

@@ -197,6 +197,8 @@ final class PgConnection implements Runnable {
     private boolean startUp() throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
+        in.awaitFirstByte();
+        port.beginLogin(this);
         switch (StartupPackets.read(in, out, encryption)) {
             case StartupPackets.Open open -> {
                 return open(open).run();

@@ -54,6 +54,9 @@ public final class PgPort implements AutoCloseable {
 
     private static final Duration PENDING_GRACE = Duration.ofSeconds(3);
 
+    /// In a storm of logins with TLS and passwords, all of them are slow.
+    private static final Duration LOGIN_GRACE = Duration.ofSeconds(20);
+
     /// How many connections are accepted for superusers when file handles are short.
     private static final int SPARE_MAX = 8;
 
@@ -223,6 +226,11 @@ public final class PgPort implements AutoCloseable {
                     });
         }
         return spare.size() < SPARE_MAX;
+    }
+
+    /// Notes that a client has sent its first byte.
+    void beginLogin(PgConnection connection) {
+        pending.extend(connection, LOGIN_GRACE);
     }
 
     /// Opens the session of an authenticated connection, which calls [#endSession] afterwards.

@@ -229,7 +229,10 @@ class RudeSqlClientTest {
     @Test
     void connectionsThatNeverLogIn_lockNobodyOut() throws IOException {
         var silent = new ArrayList<Socket>();
-        try {
+        var login = messages("select 43");
+        try (var slow = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            // This client has begun to log in, so it outlasts the silent ones that came later.
+            slow.getOutputStream().write(login, 0, 1);
             while (silent.size() < 600) {
                 silent.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
             }
@@ -237,6 +240,9 @@ class RudeSqlClientTest {
             assertThat(answer("select 42")).contains("42");
             silent.getFirst().setSoTimeout(30_000);
             assertThat(silent.getFirst().getInputStream().read()).isEqualTo(-1);
+            slow.getOutputStream().write(login, 1, login.length - 1);
+            slow.shutdownOutput();
+            assertThat(read(slow)).contains("SELECT 1");
         } finally {
             for (var socket : silent) {
                 socket.close();
