@@ -1,16 +1,23 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The body of a PL/pgSQL routine.
 ///
 /// @param names the outermost scope
+/// @param defaultConflict is asked at the first call, when the routine's own settings apply
 /// @param inputs the variables that receive the arguments
-record PlpgsqlBody(CompiledRoutine code, VariableScope names, List<VariableSlot> inputs)
+record PlpgsqlBody(
+        CompiledRoutine code,
+        VariableScope names,
+        Supplier<VariableConflict> defaultConflict,
+        List<VariableSlot> inputs)
         implements RoutineExecutor.Body {
 
     @Override
@@ -34,7 +41,7 @@ record PlpgsqlBody(CompiledRoutine code, VariableScope names, List<VariableSlot>
             frame.values[inputs.get(i).number() - 1] = arguments[i];
         }
         frame.set(code.found(), false);
-        names.inheritConflict(frame.host.env());
+        names.inheritConflict(defaultConflict);
         var calls = frame.host.calls();
         calls.enter(frame);
         try {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.analyze.VariableResolver;
+import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs user-defined functions, procedures, trigger functions and DO blocks, and caches their
@@ -55,6 +57,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private long epoch;
 
     private int depth;
+    private final ConflictDefaults conflicts = new ConflictDefaults();
 
     /// The cached sites, by the calling [CallSite] or [Trigger].
     private final IdentityHashMap<Object, RoutineCallSite> sites = new IdentityHashMap<>();
@@ -339,15 +342,17 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                 throw position > 0 ? e.placedAt(position, routine.source()) : e;
             }
         } else {
-            compilePlpgsql(signature, catalog);
+            compilePlpgsql(signature, catalog, () -> VariableConflict.ERROR);
         }
     }
 
     private PlpgsqlBody compilePlpgsql(Signature signature) {
-        return compilePlpgsql(signature, catalog());
+        return compilePlpgsql(
+                signature, catalog(), () -> conflicts.of(signature.routine(), host.env()));
     }
 
-    private static PlpgsqlBody compilePlpgsql(Signature signature, CatalogView catalog) {
+    private static PlpgsqlBody compilePlpgsql(
+            Signature signature, CatalogView catalog, Supplier<VariableConflict> defaultConflict) {
         var routine = signature.routine();
         var allocator = new VariableAllocator(catalog);
         var names = new VariableScope(null, routine.name());
@@ -388,7 +393,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                                 signature.types().subList(0, routine.parameters().size()),
                                 outputs,
                                 shape));
-        return new PlpgsqlBody(code, names, inputs);
+        return new PlpgsqlBody(code, names, defaultConflict, inputs);
     }
 
     /// The parameters and the result type of the routine being compiled.
@@ -439,7 +444,8 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         new VariableAllocator(catalog()),
                         new RoutineHeader(List.of(), List.of(), results));
         try (var frame = new Frame(host, code, results)) {
-            new PlpgsqlBody(code, names, List.of()).run(frame, new @Nullable Object[0]);
+            new PlpgsqlBody(code, names, () -> ConflictDefaults.current(host.env()), List.of())
+                    .run(frame, new @Nullable Object[0]);
         }
     }
 }

@@ -3,11 +3,11 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.analyze.VariableResolver.Variable;
 import dev.mainstay.sql.ast.BlockStep.VariableConflict;
-import dev.mainstay.sql.function.Env;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The variables and labels in scope: those of one block or loop, and of the enclosing ones.
@@ -60,16 +60,10 @@ final class VariableScope {
         this.conflict = conflict;
     }
 
-    /// Takes the conflict from `plpgsql.variable_conflict`, unless it is set. As in PostgreSQL, a
-    /// routine keeps the value of its first call. Call it on the outermost scope.
-    void inheritConflict(Env env) {
+    /// Takes the default, unless the conflict is set. Call it on the outermost scope.
+    void inheritConflict(Supplier<VariableConflict> byDefault) {
         if (conflict == null) {
-            conflict =
-                    switch (String.valueOf(env.setting("plpgsql.variable_conflict"))) {
-                        case "use_variable" -> VariableConflict.VARIABLE;
-                        case "use_column" -> VariableConflict.COLUMN;
-                        default -> VariableConflict.ERROR;
-                    };
+            conflict = byDefault.get();
         }
     }
 
