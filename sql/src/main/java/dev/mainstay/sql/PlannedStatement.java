@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// @param partitionLocks further locks that depend on the arguments, or null
 /// @param schemas the schemas that it names, on which the user needs USAGE
 /// @param routines the inlined functions, on which the user needs EXECUTE
-/// @param calls the users' functions that the generic plan calls, which need EXECUTE too
 /// @param dependencies says in which catalogs the plan is right
 /// @param policies decides for which roles the plan is right
 /// @param made when it was planned, by `System.nanoTime`
@@ -55,7 +54,6 @@ record PlannedStatement(
         @Nullable PartitionLocks partitionLocks,
         List<Integer> schemas,
         List<Integer> routines,
-        List<Integer> calls,
         PlanDependencies dependencies,
         ReadProof proof,
         boolean isSpeculative,
@@ -99,7 +97,6 @@ record PlannedStatement(
                 List.of(),
                 locks,
                 null,
-                List.of(),
                 List.of(),
                 List.of(),
                 dependencies,
@@ -186,7 +183,6 @@ record PlannedStatement(
                 partitionLocks,
                 schemas,
                 routines,
-                calls,
                 dependencies,
                 proof,
                 isSpeculative,

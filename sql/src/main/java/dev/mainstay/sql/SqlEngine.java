@@ -519,7 +519,7 @@ public final class SqlEngine implements Engine {
             throw new CatalogChangedException();
         }
         var plan = Planner.plan(query, new SessionPlanContext(work.env(), tables));
-        CalledRoutines.check(CalledRoutines.of(plan), work.env());
+
         return Executor.open(plan, execution);
     }
 

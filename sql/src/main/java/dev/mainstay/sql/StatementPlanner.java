@@ -155,7 +155,6 @@ final class StatementPlanner {
                     PartitionLocks.of(context.prunable, analysis),
                     List.copyOf(schemas),
                     List.copyOf(inliner.routines()),
-                    CalledRoutines.of(plan),
                     dependencies,
                     proof,
                     SpeculativeStatements.includes(query, plan, proof),
@@ -268,11 +267,6 @@ final class StatementPlanner {
                 query != null && planned.usesCustomPlans(work.settings())
                         ? customPlan(query, arguments, env)
                         : null;
-        CalledRoutines.check(
-                custom == null || planned.calls().isEmpty()
-                        ? planned.calls()
-                        : CalledRoutines.of(custom),
-                env);
         return custom == null ? generic : custom;
     }
 
@@ -319,7 +313,13 @@ final class StatementPlanner {
     }
 
     private static void check(Collection<Integer> schemas, Collection<Integer> routines, Env env) {
-        CalledRoutines.check(routines, env);
+        for (int oid : routines) {
+            var routine = env.catalog().routine(oid);
+            if (routine != null) {
+                AccessControl.checkExecute(
+                        env.catalog(), env.session().identity().currentRole(), routine);
+            }
+        }
         for (int schema : schemas) {
             AccessControl.checkSchema(env, env.catalog(), schema);
         }

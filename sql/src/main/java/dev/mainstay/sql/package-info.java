@@ -2,8 +2,8 @@
 /// executor and DDL. Start at [SqlEngine].
 ///
 /// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [PlanDependencies],
-///   [RoutinePlans], [CalledRoutines], [SessionPlanContext], [CursorKeys], [PastTableLookup],
-///   [StrictReadExemptions], [SpeculativeStatements].
+///   [RoutinePlans], [SessionPlanContext], [CursorKeys], [PastTableLookup], [StrictReadExemptions],
+///   [SpeculativeStatements].
 /// - One plan for statements that differ in constants: [StatementTemplate], [SharedPlan],
 ///   [SharedPlans].
 /// - The locks of a statement: [StatementLocks], [PartitionLocks].
