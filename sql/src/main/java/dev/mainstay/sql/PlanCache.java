@@ -12,7 +12,7 @@ import dev.mainstay.sql.type.time.DateTimeKeywords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Caches plans by statement text for as long as their [PlanDependencies] hold. Thread-safe.
+/// Caches plans by statement text for as long as their [PlanValidity] hold. Thread-safe.
 final class PlanCache {
 
     private static final long BYTES_KEPT = 48 << 20;
@@ -107,7 +107,7 @@ final class PlanCache {
             BoundedCache<K, V> cache,
             K key,
             V plan,
-            PlanDependencies dependencies,
+            PlanValidity dependencies,
             long allocated,
             String text) {
         if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {

@@ -54,7 +54,7 @@ record PlannedStatement(
         @Nullable PartitionLocks partitionLocks,
         List<Integer> schemas,
         List<Integer> routines,
-        PlanDependencies dependencies,
+        PlanValidity dependencies,
         ReadProof proof,
         boolean isSpeculative,
         PolicyChoices policies,
@@ -80,7 +80,7 @@ record PlannedStatement(
             List<ResultColumn> columns,
             StatementLocks locks,
             PolicyChoices policies,
-            PlanDependencies dependencies) {
+            PlanValidity dependencies) {
         // An interrupt must not be cached as the statement's plan.
         if (failure.isInterrupt()) {
             throw failure;

@@ -18,7 +18,7 @@ final class SharedPlans {
     private static final boolean WAITS_FOR_REPEAT = Thresholds.of(1, 0) == 1;
 
     /// @param dependencies those of the plan, and of the decision whether to share it
-    private record Entry(SharedPlan plan, PlanDependencies dependencies) {}
+    private record Entry(SharedPlan plan, PlanValidity dependencies) {}
 
     private final StatementPlanner planner;
 
@@ -53,7 +53,7 @@ final class SharedPlans {
             return null;
         }
         var ownPlan = own.get();
-        var dependencies = new PlanDependencies(catalog);
+        var dependencies = new PlanValidity(catalog);
         var made = dependencies.reads().record(() -> plan(template, work, ownPlan));
         PlanCache.keep(
                 plans,

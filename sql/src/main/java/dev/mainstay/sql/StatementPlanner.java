@@ -55,7 +55,7 @@ final class StatementPlanner {
             @Nullable VariableResolver variables,
             StatementContext work,
             PastTableLookup past) {
-        var dependencies = new PlanDependencies(work.env().catalog());
+        var dependencies = new PlanValidity(work.env().catalog());
         return dependencies
                 .reads()
                 .record(() -> analyzeAndPlan(source, types, variables, work, past, dependencies));
@@ -67,7 +67,7 @@ final class StatementPlanner {
             @Nullable VariableResolver variables,
             StatementContext work,
             PastTableLookup past,
-            PlanDependencies dependencies) {
+            PlanValidity dependencies) {
         if (!(source.statement() instanceof PreparableStmt statement)) {
             throw new IllegalArgumentException("not to be planned");
         }
@@ -121,7 +121,7 @@ final class StatementPlanner {
             Set<Integer> schemas,
             Env env,
             boolean readsPast,
-            PlanDependencies dependencies) {
+            PlanValidity dependencies) {
         var catalog = env.catalog();
         var columns = columns(query, catalog);
         var accesses = new ArrayList<>(AccessControl.accesses(query, catalog));

@@ -6,10 +6,10 @@ import java.util.List;
 
 /// What a plan needs of the catalog: the search path under which it was made, and the same answers
 /// to its look-ups. Other DDL leaves the plan alone.
-record PlanDependencies(List<Integer> searchPath, CatalogReads reads) {
+record PlanValidity(List<Integer> searchPath, CatalogReads reads) {
 
     /// Creates the dependencies of a plan that is about to be made within [CatalogReads#record].
-    PlanDependencies(CatalogView catalog) {
+    PlanValidity(CatalogView catalog) {
         this(catalog.searchPath(), new CatalogReads(catalog));
     }
 
