@@ -1,8 +1,8 @@
 /// Wires the stages of the SQL engine together for `sql.session`: parser, analyzer, planner,
 /// executor and DDL. Start at [SqlEngine].
 ///
-/// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [PlanValidity],
-///   [RoutinePlans], [SessionPlanContext], [CursorKeys], [PastTableLookup], [StrictReadExemptions],
+/// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [PlanValidity], [RoutinePlans],
+///   [SessionPlanContext], [CursorKeys], [PastTableLookup], [StrictReadExemptions],
 ///   [SpeculativeStatements].
 /// - One plan for statements that differ in constants: [StatementTemplate], [SharedPlan],
 ///   [SharedPlans].

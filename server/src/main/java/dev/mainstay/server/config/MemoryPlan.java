@@ -30,6 +30,12 @@ public record MemoryPlan(long heapBytes, long blockCacheBytes, long writeBufferB
     private static final long OVERHEAD_MIN = 176 * MIB;
 
     private static final int OVERHEAD_PART = 8;
+
+    /// What compactions, long scans and the allocator's gaps take beyond that overhead. The
+    /// smallest node has no room for it.
+    private static final long RESERVE_MAX = 192 * MIB;
+
+    private static final int RESERVE_PART = 6;
     private static final long BLOCK_CACHE_MIN = 64 * MIB;
     private static final int WRITE_BUFFER_PART = 32;
 
@@ -63,7 +69,8 @@ public record MemoryPlan(long heapBytes, long blockCacheBytes, long writeBufferB
                 writeBuffer != null
                         ? writeBuffer
                         : Math.min(total / WRITE_BUFFER_PART, WRITE_BUFFER_MAX);
-        long left = total - OVERHEAD_MIN - extra / OVERHEAD_PART - buffer;
+        long reserve = Math.min(extra / RESERVE_PART, RESERVE_MAX);
+        long left = total - OVERHEAD_MIN - extra / OVERHEAD_PART - reserve - buffer;
         long heapRoom = left - (blockCache != null ? blockCache : BLOCK_CACHE_MIN);
         long heapShare = Math.min(HEAP_MIN + extra / HEAP_PART, heapRoom);
         long heapBytes = heap != null ? heap : Math.clamp(heapShare, HEAP_MIN, HEAP_MAX);

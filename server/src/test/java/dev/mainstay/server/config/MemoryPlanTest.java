@@ -30,7 +30,7 @@ class MemoryPlanTest {
             long found = MemoryPlan.totalFor(plan.heapBytes(), total);
 
             assertThat(plan.heapBytes() + plan.blockCacheBytes() + plan.writeBufferBytes())
-                    .isBetween(total / 5 * 4, total / 8 * 7);
+                    .isBetween(total / 4 * 3, total / 8 * 7);
             assertThat(MemoryPlan.of(found, plan.heapBytes(), null, null)).isEqualTo(plan);
         }
     }

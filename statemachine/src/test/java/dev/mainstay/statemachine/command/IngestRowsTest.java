@@ -42,7 +42,8 @@ class IngestRowsTest {
     void a_run_has_ascending_keys_of_tables_and_is_not_empty() {
         var builder = new IngestRows.Builder();
         assertThatThrownBy(builder::take).isInstanceOf(AssertionError.class);
-        assertThatThrownBy(() -> builder.add(new byte[] {1}, key(2))).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> builder.add(new byte[] {1}, key(2)))
+                .isInstanceOf(AssertionError.class);
         builder.add(key(3), key(2));
         assertThatThrownBy(() -> builder.add(key(2), key(2))).isInstanceOf(AssertionError.class);
     }
