@@ -9,6 +9,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.OperatorCatalog;
+import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.type.Oids;
@@ -122,19 +123,18 @@ final class ObjectNameReader {
         return oid;
     }
 
-    private boolean isVisible(List<String> names, int namespace) {
+    /// Returns the functions that a name, with or without a schema, may mean.
+    private List<Procedure> functions(List<String> names) {
         var schema = QualifiedName.of(names, catalog).schema();
-        return schema == null
-                ? searchPath.contains(namespace)
-                : QualifiedName.namespace(schema, catalog, 0) == namespace;
+        var path =
+                schema == null
+                        ? OperatorCatalog.searchPath(catalog, searchPath)
+                        : List.of(QualifiedName.namespace(schema, catalog, 0));
+        return ProcedureCatalog.visible(catalog, names.getLast(), path);
     }
 
     private int function(List<String> names) {
-        schemaChecked(names);
-        var found =
-                ProcedureCatalog.named(catalog, names.getLast()).stream()
-                        .filter(procedure -> isVisible(names, procedure.namespace()))
-                        .toList();
+        var found = functions(schemaChecked(names));
         var full = "\"" + String.join(".", names) + "\"";
         if (found.isEmpty()) {
             throw SqlErrors.undefinedFunction("function " + full + " does not exist");
@@ -150,9 +150,8 @@ final class ObjectNameReader {
         var signature = Signature.split(text);
         var names = schemaChecked(parts(signature.name()));
         var types = signature.types().stream().map(this::type).toList();
-        for (var procedure : ProcedureCatalog.named(catalog, names.getLast())) {
-            if (procedure.argumentTypes().equals(types)
-                    && isVisible(names, procedure.namespace())) {
+        for (var procedure : functions(names)) {
+            if (procedure.argumentTypes().equals(types)) {
                 return procedure.oid();
             }
         }

@@ -7,7 +7,6 @@ import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.function.OperatorCatalog;
-import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.type.AclItem;
@@ -158,30 +157,22 @@ public final class RegTypeNames implements ObjectNames {
                 : prefix(type.namespace()) + TypeNames.format(type);
     }
 
-    private boolean isVisible(Procedure procedure) {
-        return searchPath.contains(procedure.namespace());
-    }
-
     private @Nullable String function(int oid, boolean isNameOnly) {
         var procedure = ProcedureCatalog.of(catalog, oid);
         if (procedure == null) {
             return null;
         }
         var name = IdentifierQuoting.quote(procedure.name());
+        var visible =
+                ProcedureCatalog.visible(
+                        catalog, procedure.name(), OperatorCatalog.searchPath(catalog, searchPath));
+        boolean isVisible = visible.stream().anyMatch(found -> found.oid() == oid);
         if (isNameOnly) {
-            boolean isUnique =
-                    isVisible(procedure)
-                            && ProcedureCatalog.named(catalog, procedure.name()).stream()
-                                            .filter(this::isVisible)
-                                            .count()
-                                    == 1;
-            return isUnique ? name : prefix(procedure.namespace()) + name;
+            return isVisible && visible.size() == 1 ? name : prefix(procedure.namespace()) + name;
         }
         var signature = new StringJoiner(",", name + "(", ")");
         procedure.argumentTypes().forEach(type -> signature.add(type(type)));
-        return isVisible(procedure)
-                ? signature.toString()
-                : prefix(procedure.namespace()) + signature;
+        return isVisible ? signature.toString() : prefix(procedure.namespace()) + signature;
     }
 
     private @Nullable String operator(int oid, boolean isNameOnly) {

@@ -15,7 +15,6 @@ import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -165,14 +164,7 @@ public final class SupportFunctions {
                 schema == null
                         ? OperatorCatalog.searchPath(catalog, analysis.searchPath)
                         : List.of(QualifiedName.namespace(schema, catalog, 0));
-        var named = ProcedureCatalog.named(catalog, name.getLast());
-        var found = new LinkedHashMap<List<Integer>, Procedure>();
-        for (int namespace : path) {
-            named.stream()
-                    .filter(known -> known.namespace() == namespace)
-                    .forEach(known -> found.putIfAbsent(known.argumentTypes(), known));
-        }
-        return List.copyOf(found.values());
+        return ProcedureCatalog.visible(catalog, name.getLast(), path);
     }
 
     private SqlException missing(List<String> name, List<Integer> arguments) {

@@ -15,6 +15,7 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -112,24 +113,20 @@ public final class RoutineNames {
         return types;
     }
 
-    /// Returns the matching routines on the search path. With argument types, the first schema with
-    /// a match wins.
+    /// Returns the matching routines on the search path. Among those with the same argument types,
+    /// the first schema wins.
     private List<Routine> find(List<String> names, @Nullable List<Integer> types) {
         var schema = QualifiedName.of(names, ddl.view()).schema();
-        var path = ddl.routinePath(schema);
-        var found = new ArrayList<Routine>();
-        for (int namespace : path) {
+        var found = new LinkedHashMap<List<Integer>, Routine>();
+        for (int namespace : ddl.routinePath(schema)) {
             for (var routine : ddl.view().routines(names.getLast())) {
                 if (routine.namespace() == namespace
                         && (types == null || types.equals(routine.inputTypes()))) {
-                    found.add(routine);
+                    found.putIfAbsent(routine.inputTypes(), routine);
                 }
             }
-            if (!found.isEmpty() && types != null) {
-                break;
-            }
         }
-        return found;
+        return List.copyOf(found.values());
     }
 
     private SqlException missing(

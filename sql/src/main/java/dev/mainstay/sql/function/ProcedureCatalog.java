@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.type.Oids;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,19 @@ public final class ProcedureCatalog {
         }
         catalog.routines(name).forEach(routine -> all.add(procedure(catalog, routine)));
         return all;
+    }
+
+    /// Returns the functions of this name in these schemas, without those that a function of an
+    /// earlier schema hides by having the same argument types.
+    public static List<Procedure> visible(CatalogView catalog, String name, List<Integer> path) {
+        var named = named(catalog, name);
+        var found = new LinkedHashMap<List<Integer>, Procedure>();
+        for (int namespace : path) {
+            named.stream()
+                    .filter(known -> known.namespace() == namespace)
+                    .forEach(known -> found.putIfAbsent(known.argumentTypes(), known));
+        }
+        return List.copyOf(found.values());
     }
 
     /// Puts an extension's function into its schema, which is 0 unless the extension is installed.

@@ -82,15 +82,9 @@ final class VisibilityFunctions {
         if (procedure == null || procedure.namespace() == PG_CATALOG) {
             return isBuiltInVisible(call, procedure);
         }
-        for (int searched : catalog.searchPath()) {
-            for (var other : ProcedureCatalog.named(catalog, procedure.name())) {
-                if (other.namespace() == searched
-                        && other.argumentTypes().equals(procedure.argumentTypes())) {
-                    return other.oid() == oid;
-                }
-            }
-        }
-        return false;
+        var path = OperatorCatalog.searchPath(catalog, catalog.searchPath());
+        return ProcedureCatalog.visible(catalog, procedure.name(), path).stream()
+                .anyMatch(found -> found.oid() == oid);
     }
 
     private static @Nullable Object isBuiltInVisible(CallSite call, @Nullable Object object) {
