@@ -66,7 +66,7 @@ final class ColumnDefaults {
             }
             var expression =
                     isDefault
-                            ? of(scope.analysis, table, column)
+                            ? of(scope.analysis, table, column, isInsert)
                             : target == null ? null : target.expression();
             if (isDefault && expression == null && !isInsert) {
                 expression = new Expr.Const(column.type(), column.typmod(), null, 0);
@@ -84,28 +84,27 @@ final class ColumnDefaults {
 
     /// Rejects a default on a computed column of a view, which has no table column to go to.
     private static void checkComputedDefaults(TargetTables.View view) {
-        for (int i = 0; i < view.columns().size(); i++) {
-            var column = view.relation().columns().get(i);
-            if (column.defaultText() != null && !(view.columns().get(i) instanceof Expr.Var)) {
+        for (var given : view.defaults()) {
+            if (!(given.source() instanceof Expr.Var)) {
                 throw UpdatableViews.notWritable(
-                        Query.Command.INSERT, view.relation(), column.name());
+                        Query.Command.INSERT, given.view(), given.column().name());
             }
         }
     }
 
     /// Returns the assignments of ON CONFLICT DO UPDATE with DEFAULT replaced.
     static List<Target> assignments(
-            AnalysisState analysis, Relation relation, List<Target> targets) {
+            AnalysisState analysis, TargetTables.WriteTarget table, List<Target> targets) {
         if (analysis.keepsWrites()) {
             return targets;
         }
         var completed = new ArrayList<Target>(targets.size());
         for (var target : targets) {
-            var column = relation.column(target.attribute());
+            var column = table.column(target.attribute());
             if (column.isGenerated()) {
                 completed.add(ofGenerated(target, column));
             } else if (target.expression() instanceof Expr.Default) {
-                var expression = of(analysis, relation, column);
+                var expression = of(analysis, table, column, false);
                 completed.add(
                         target.with(
                                 expression == null
@@ -205,7 +204,7 @@ final class ColumnDefaults {
         for (var row : values.rows()) {
             if (row.get(place) instanceof Expr.Default) {
                 if (filled == null && !isUnused) {
-                    filled = of(scope.analysis, table, column);
+                    filled = of(scope.analysis, table, column, true);
                 }
                 row.set(
                         place,
@@ -216,27 +215,28 @@ final class ColumnDefaults {
         }
     }
 
-    /// Returns the view's default for the column, or else the table's.
+    /// Returns the default for a write, or null. INSERT takes that of the outermost view that has
+    /// one, or else the table's. As in PostgreSQL, an update of a view does not look below that
+    /// view.
     private static @Nullable Expr of(
-            AnalysisState analysis, TargetTables.WriteTarget table, Column column) {
+            AnalysisState analysis,
+            TargetTables.WriteTarget table,
+            Column column,
+            boolean isInsert) {
         var view = table.view();
-        if (view != null) {
-            for (int i = 0; i < view.columns().size(); i++) {
-                var text = view.relation().columns().get(i).defaultText();
-                if (text != null
-                        && view.columns().get(i) instanceof Expr.Var stored
-                        && stored.attribute() == column.number()) {
-                    return StoredExpressionAnalyzer.expression(
-                            analysis,
-                            null,
-                            text,
-                            ExpressionKind.DEFAULT,
-                            column.type(),
-                            column.typmod());
-                }
+        if (view == null) {
+            return of(analysis, table.relation(), column);
+        }
+        for (var given : view.defaults()) {
+            if ((isInsert || given.view().oid() == view.relation().oid())
+                    && given.source() instanceof Expr.Var stored
+                    && stored.attribute() == column.number()) {
+                return analyze(analysis, column, given.column().defaultText());
             }
         }
-        return of(analysis, table.relation(), column);
+        return isInsert || column.identity() != IdentityKind.NONE
+                ? of(analysis, table.relation(), column)
+                : analyze(analysis, column, null);
     }
 
     /// Returns the default of the column or of its domain, or null.
@@ -244,7 +244,13 @@ final class ColumnDefaults {
         if (column.identity() != IdentityKind.NONE) {
             return new Expr.NextValue(sequence(analysis, relation, column), column.type());
         }
-        var text = column.isGenerated() ? null : column.defaultText();
+        return analyze(analysis, column, column.isGenerated() ? null : column.defaultText());
+    }
+
+    /// @param own a default for the column, or null for that of its domain
+    private static @Nullable Expr analyze(
+            AnalysisState analysis, Column column, @Nullable String own) {
+        var text = own;
         if (text == null) {
             var domain = analysis.catalog.userType(column.type());
             text = domain == null ? null : domain.defaultText();

@@ -70,7 +70,7 @@ final class OnConflictAnalyzer {
                 true,
                 arbiters.indexes(),
                 arbiters.inference(),
-                ColumnDefaults.assignments(scope.analysis, table.relation(), targets),
+                ColumnDefaults.assignments(scope.analysis, table, targets),
                 where,
                 excluded.entry());
     }

@@ -38,7 +38,12 @@ final class TargetTables {
     ///
     /// @param columns the view's columns as expressions over the table
     /// @param conditions the conditions that the view's rows meet
-    record View(Relation relation, List<Expr> columns, List<Expr> conditions, boolean isBarrier) {}
+    record View(
+            Relation relation,
+            List<Expr> columns,
+            List<Expr> conditions,
+            boolean isBarrier,
+            List<UpdatableViews.ViewDefault> defaults) {}
 
     private TargetTables() {}
 
@@ -111,7 +116,13 @@ final class TargetTables {
                         alias == null ? view.name() : alias.aliasname(),
                         entry,
                         opened.columns());
-        var seen = new View(view, opened.columns(), opened.conditions(), opened.isBarrier());
+        var seen =
+                new View(
+                        view,
+                        opened.columns(),
+                        opened.conditions(),
+                        opened.isBarrier(),
+                        opened.defaults());
         return new WriteTarget(opened.base(), entry, item, seen);
     }
 

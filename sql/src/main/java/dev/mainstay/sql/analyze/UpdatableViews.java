@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -34,6 +35,7 @@ final class UpdatableViews {
     /// @param isBarrier whether the view or a view below it has `security_barrier`
     /// @param innerViews the views between the view and the table, outermost first
     /// @param checks the conditions of WITH CHECK OPTION, innermost first
+    /// @param defaults those of the view and of the views below it, outermost first
     record ResolvedView(
             Relation base,
             boolean isOnly,
@@ -42,7 +44,8 @@ final class UpdatableViews {
             List<Expr> conditions,
             boolean isBarrier,
             List<InnerView> innerViews,
-            List<ViewCheck> checks) {
+            List<ViewCheck> checks,
+            List<ViewDefault> defaults) {
 
         /// Maps the table's column numbers to the view's.
         Map<Integer, Integer> shown() {
@@ -55,6 +58,11 @@ final class UpdatableViews {
             return shown;
         }
     }
+
+    /// A view's column that has a default.
+    ///
+    /// @param source what the column shows, as an expression over the table
+    record ViewDefault(Relation view, Column column, Expr source) {}
 
     private final AnalysisState analysis;
     private final Query.Command command;
@@ -146,7 +154,28 @@ final class UpdatableViews {
                             replace(again, source, 0, below.columns())));
         }
         return new ResolvedView(
-                below.base(), below.isOnly(), entry, columns, conditions, isBarrier, inner, checks);
+                below.base(),
+                below.isOnly(),
+                entry,
+                columns,
+                conditions,
+                isBarrier,
+                inner,
+                checks,
+                defaults(view, columns, below));
+    }
+
+    private static List<ViewDefault> defaults(
+            Relation view, List<Expr> columns, ResolvedView below) {
+        var defaults = new ArrayList<ViewDefault>();
+        for (int i = 0; i < columns.size(); i++) {
+            var column = view.columns().get(i);
+            if (column.defaultText() != null) {
+                defaults.add(new ViewDefault(view, column, columns.get(i)));
+            }
+        }
+        defaults.addAll(below.defaults());
+        return defaults;
     }
 
     /// Analyzes a view whose expressions move into the writing statement. Their subqueries keep the
@@ -190,7 +219,15 @@ final class UpdatableViews {
             columns.add(new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0));
         }
         return new ResolvedView(
-                relation, table.isOnly(), entry, columns, List.of(), false, List.of(), List.of());
+                relation,
+                table.isOnly(),
+                entry,
+                columns,
+                List.of(),
+                false,
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     /// Replaces references to entry `source`, `depth` levels out, by the expressions in `columns`.
