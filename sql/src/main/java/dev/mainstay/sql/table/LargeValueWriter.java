@@ -65,7 +65,7 @@ final class LargeValueWriter implements LargeValueSink {
         return row;
     }
 
-    /// Reads the old value only for a generated column, which each UPDATE computes again.
+    /// Reads the old value only for a generated column, which an UPDATE may compute again.
     private static boolean isSame(Column column, LargeValue old, @Nullable Object now) {
         return (old.isRead() || column.isGenerated()) && ValueIdentity.isSame(old.value(), now);
     }

@@ -153,9 +153,7 @@ final class ReferentialActions {
     private void update(ResultTable table, Child child, KeyAssignments assignments) {
         @Nullable Object[] row = child.row.clone();
         assignments.applyTo(row, table.columns);
-        if (table.writer.triggers != null) {
-            table.writer.triggers.setUpdated(table.columns.inChild(assignments.columns));
-        }
+        table.setAssigned(assignments.columns);
         if (prepare(table.writer, TriggerEvent.UPDATE, child, row)) {
             table.update(child.key, child.row, row);
         }

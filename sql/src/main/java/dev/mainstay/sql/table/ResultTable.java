@@ -49,6 +49,9 @@ final class ResultTable {
     /// The step that the root runs; null for a referential action or a subscription.
     private final Plan.@Nullable Modify step;
 
+    /// The columns of this table that an update sets; null if they are not known.
+    private @Nullable List<Integer> assigned;
+
     private @Nullable PartitionRouter router;
 
     /// The router for each partitioned table that a row has passed. As in PostgreSQL, a statement
@@ -246,7 +249,9 @@ final class ResultTable {
     /// Returns null if a trigger of the move skips the row.
     @Nullable Object @Nullable [] update(
             byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
-        writer.generate(now);
+        if (writer.hasGeneratedColumns()) {
+            regenerate(before, now);
+        }
         if (!fits(now)) {
             return move(key, before, now);
         }
@@ -256,6 +261,26 @@ final class ResultTable {
         writer.update(key, before, now);
         check(CheckKind.VIEW, now);
         return ofRoot(now);
+    }
+
+    /// As in PostgreSQL, ON CONFLICT computes all generated columns.
+    private void regenerate(@Nullable Object[] before, @Nullable Object[] now) {
+        if (assigned == null && step != null && step.conflict() == null) {
+            assigned = columns.inChild(TableTriggers.assignedColumns(step));
+        }
+        if (assigned == null) {
+            writer.generate(now);
+        } else {
+            writer.regenerate(before, now, assigned);
+        }
+    }
+
+    /// Learns which of the root's columns the next updates of a referential action set.
+    void setAssigned(List<Integer> ofRoot) {
+        assigned = columns.inChild(ofRoot);
+        if (writer.triggers != null) {
+            writer.triggers.setUpdated(assigned);
+        }
     }
 
     /// As in PostgreSQL, a move is a DELETE and an INSERT for row triggers, and an UPDATE for

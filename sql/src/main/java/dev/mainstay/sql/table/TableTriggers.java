@@ -129,7 +129,7 @@ final class TableTriggers {
         setUpdated(columns.inChild(assignedColumns(plan)));
     }
 
-    private static List<Integer> assignedColumns(Plan.Modify plan) {
+    static List<Integer> assignedColumns(Plan.Modify plan) {
         var conflict = plan.conflict();
         var columns =
                 switch (plan.command()) {

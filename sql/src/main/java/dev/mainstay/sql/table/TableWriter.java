@@ -14,11 +14,13 @@ import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
@@ -46,6 +48,10 @@ final class TableWriter {
     private final List<IndexWriter> indexes = new ArrayList<>();
     private final Evaluator[] generated;
     private final int[] generatedColumns;
+
+    /// The attribute numbers that each of [#generated] reads.
+    private final List<List<Integer>> generatedInputs = new ArrayList<>(0);
+
     private final List<Check> checks = new ArrayList<>();
     private final KeyBuilder sink = new KeyBuilder();
 
@@ -86,6 +92,11 @@ final class TableWriter {
         int count = 0;
         for (var column : new java.util.TreeMap<>(rules.generated()).entrySet()) {
             generatedColumns[count] = column.getKey();
+            generatedInputs.add(
+                    IntStream.rangeClosed(1, layout.table().columns().size())
+                            .filter(input -> LargeValues.uses(column.getValue(), 0, input - 1))
+                            .boxed()
+                            .toList());
             generated[count++] = Evaluators.compile(column.getValue(), execution);
         }
         if (!execution.env().isMirrorSession()) {
@@ -126,6 +137,10 @@ final class TableWriter {
                 }
             }
         }
+    }
+
+    boolean hasGeneratedColumns() {
+        return generated.length > 0;
     }
 
     TableLayout layout() {
@@ -202,6 +217,19 @@ final class TableWriter {
     void generate(@Nullable Object[] row) {
         for (int i = 0; i < generated.length; i++) {
             row[generatedColumns[i] - 1] = generated[i].value(row, Evaluator.NO_ROW);
+        }
+    }
+
+    /// Computes the generated columns that read an assigned column, or all of them if a BEFORE
+    /// trigger may have changed any column. The others keep their stored values.
+    void regenerate(@Nullable Object[] before, @Nullable Object[] now, List<Integer> assigned) {
+        boolean isAll = triggers != null && triggers.hasBeforeUpdateOfRow();
+        for (int i = 0; i < generated.length; i++) {
+            int at = generatedColumns[i] - 1;
+            now[at] =
+                    isAll || !Collections.disjoint(generatedInputs.get(i), assigned)
+                            ? generated[i].value(now, Evaluator.NO_ROW)
+                            : before[at];
         }
     }
 
