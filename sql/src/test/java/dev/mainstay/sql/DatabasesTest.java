@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
@@ -198,6 +199,40 @@ class DatabasesTest {
         assertThat(ask(a, changes)).isEqualTo("1|DROP");
         assertThat(ask(b, changes)).isEqualTo("100|INSERT");
         assertThat(ask(b, "select reltuples from pg_class where relname = 't'")).isEqualTo("100");
+    }
+
+    @Test
+    void backgroundJobs_loadAnEvictedCatalog_onlyIfItsDatabaseHasChanged() {
+        ask(postgres, "create database a");
+        var a = connect("a");
+        ask(a, "create extension pg_stat_statements");
+        ask(a, "create table t (i int)");
+        var analyze = server.engine().autoAnalyze(server.sessions(), server.catalogs());
+        var upgrade = new IndexUpgrade(server.sessions().transactions(), server.sessions());
+        Runnable analyzing =
+                () ->
+                        analyze.run((_, e) -> {
+                            throw e;
+                        });
+        Runnable upgrading = () -> assertThat(upgrade.isNeeded()).isFalse();
+        assertThat(List.of(analyzing, upgrading)).allMatch(this::loadsEvictedCatalog);
+
+        ask(postgres, "create table elsewhere ()");
+        assertThat(List.of(analyzing, upgrading)).noneMatch(this::loadsEvictedCatalog);
+
+        ask(a, "create table u ()");
+        assertThat(List.of(analyzing, upgrading)).allMatch(this::loadsEvictedCatalog);
+
+        ask(a, "insert into t select generate_series(1, 100)");
+        assertThat(loadsEvictedCatalog(analyzing)).isTrue();
+        assertThat(ask(a, "select reltuples from pg_class where relname = 't'")).isEqualTo("100");
+    }
+
+    /// Evicts all catalogs and runs a job. Only a loaded catalog can track statements.
+    private boolean loadsEvictedCatalog(Runnable job) {
+        server.catalogs().retain(_ -> false);
+        job.run();
+        return server.catalogs().tracksStatements();
     }
 
     @Test

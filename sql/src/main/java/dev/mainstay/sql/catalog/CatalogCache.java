@@ -149,7 +149,7 @@ public final class CatalogCache {
 
     /// Returns the stored keys that were written after the epoch `since`, as the versions of the
     /// epoch key list them; null if a list is missing.
-    private static @Nullable Set<Key> listedSince(
+    static @Nullable Set<Key> listedSince(
             Transaction transaction, @Nullable StoredValue newest, long since) {
         var keys = new HashSet<Key>();
         var epoch = since == 0 ? null : newest;

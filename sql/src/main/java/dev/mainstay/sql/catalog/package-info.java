@@ -14,9 +14,9 @@
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
 ///   [Privileges], [StoredRoles], [RoleKey], [RoleKeys].
-/// - Snapshots: [CatalogStore], [DatabaseCatalogs], [SharedParts], [CatalogCache],
-///   [SessionCatalog], [CatalogSnapshot], [CatalogContents], [UserTypes], [RangeTypes],
-///   [NewestCatalog], [CatalogHistory], [CatalogChangedException], [CatalogChange],
+/// - Snapshots: [CatalogStore], [DatabaseCatalogs], [ChangedDatabases], [SharedParts],
+///   [CatalogCache], [SessionCatalog], [CatalogSnapshot], [CatalogContents], [UserTypes],
+///   [RangeTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException], [CatalogChange],
 ///   [PersistentMap], [MentionedOids].
 /// - What outlives DDL: [CatalogReads], [CatalogLookup], [DerivedValues].
 /// - The past: [PastCatalog], [PastTable].

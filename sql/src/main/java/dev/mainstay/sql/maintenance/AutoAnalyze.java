@@ -3,6 +3,7 @@ package dev.mainstay.sql.maintenance;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.ChangedDatabases;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.Feature;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -30,6 +32,18 @@ public final class AutoAnalyze {
     private final StoredTables tables;
     private final Sessions sessions;
     private final CatalogStore catalogs;
+
+    /// The tables of a database in which nothing was due, and the sum of their changes then.
+    @SuppressWarnings("ArrayRecordComponent") // A visit is never compared.
+    private record Visit(int[] storages, long changes) {}
+
+    /// By database. A round skips a database that is as it was, so that its catalog is not loaded.
+    private final Map<Integer, Visit> visits = new HashMap<>();
+
+    /// The epoch and the settings for which the visits hold.
+    private long epoch;
+
+    private Map<String, String> settings = Map.of();
 
     public AutoAnalyze(
             TransactionManager transactions,
@@ -52,20 +66,37 @@ public final class AutoAnalyze {
         }
         tables.countChanges();
         if (!transactions.store().isStandby()) {
+            forgetOutdatedVisits();
             for (var database : databases) {
-                contain(
-                        "database " + database.name(),
-                        () -> run(sessions.currentCatalog(database.oid()), failures),
-                        failures);
+                var last = visits.get(database.oid());
+                if (last == null || last.changes != tables.countedChanges(last.storages)) {
+                    visits.remove(database.oid());
+                    contain(
+                            "database " + database.name(),
+                            () -> visit(sessions.currentCatalog(database.oid()), failures),
+                            failures);
+                }
             }
         }
     }
 
-    private void run(CatalogView catalog, BiConsumer<String, SqlException> failures) {
-        for (var table : catalog.relations()) {
-            if (isAnalyzed(table)) {
-                contain(name(table, catalog), () -> analyzeIfDue(table, catalog), failures);
-            }
+    private void forgetOutdatedVisits() {
+        var changed = ChangedDatabases.since(epoch, transactions);
+        var now = catalogs.system();
+        visits.keySet().removeIf(oid -> changed.contains(oid) || !now.equals(settings));
+        epoch = changed.epoch();
+        settings = now;
+    }
+
+    private void visit(CatalogView catalog, BiConsumer<String, SqlException> failures) {
+        var analyzed = catalog.relations().stream().filter(AutoAnalyze::isAnalyzed).toList();
+        int[] storages = analyzed.stream().mapToInt(Relation::storage).toArray();
+        visits.put(catalog.databaseOid(), new Visit(storages, tables.countedChanges(storages)));
+        for (var table : analyzed) {
+            contain(
+                    name(table, catalog),
+                    () -> analyzeIfDue(table, catalog),
+                    failures.andThen((_, _) -> visits.remove(catalog.databaseOid())));
         }
     }
 
@@ -88,8 +119,11 @@ public final class AutoAnalyze {
     }
 
     private void analyzeIfDue(Relation table, CatalogView catalog) {
-        if (!transactions.store().isStandby() && isDue(table, catalog) && isOn()) {
-            analyze(catalog.databaseOid(), table.oid());
+        if (isDue(table, catalog)) {
+            visits.remove(catalog.databaseOid());
+            if (!transactions.store().isStandby() && isOn()) {
+                analyze(catalog.databaseOid(), table.oid());
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.maintenance;
 
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.ChangedDatabases;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -99,7 +101,11 @@ public final class IndexUpgrade {
         }
         skipped = 0;
         int relations = 0;
-        for (var each = catalogs().iterator(); each.hasNext(); ) {
+        var changed =
+                ChangedDatabases.since(
+                        allowsRecords == allowedRecords ? Math.max(0, cleanEpoch) : 0,
+                        transactions);
+        for (var each = catalogs(changed::contains).iterator(); each.hasNext(); ) {
             var catalog = each.next();
             if (!pending(catalog).isEmpty()) {
                 return true;
@@ -113,8 +119,9 @@ public final class IndexUpgrade {
         return false;
     }
 
-    private Stream<CatalogSnapshot> catalogs() {
+    private Stream<CatalogSnapshot> catalogs(IntPredicate isWanted) {
         return sessions.currentCatalog().databases().stream()
+                .filter(database -> isWanted.test(database.oid()))
                 .map(database -> sessions.currentCatalog(database.oid()))
                 .filter(catalog -> catalog.database(catalog.databaseOid()) != null);
     }
@@ -176,7 +183,7 @@ public final class IndexUpgrade {
     public void run(Consumer<String> report) {
         var remaining = new HashMap<IndexId, Failure>();
         var errors = new ArrayList<SqlException>();
-        for (var catalog : catalogs().toList()) {
+        for (var catalog : catalogs(_ -> true).toList()) {
             for (var index : pending(catalog)) {
                 var id = new IndexId(catalog, index);
                 var subject =

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.CatalogCodec;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
@@ -46,8 +45,8 @@ final class ModifiedRowCounts {
         this.store = store;
     }
 
-    synchronized long of(Relation table) {
-        var count = counts.get(table.storage());
+    synchronized long of(int storage) {
+        var count = counts.get(storage);
         return count == null ? 0 : count.rows;
     }
 

@@ -144,6 +144,11 @@ public final class StoredTables implements TableAccess {
         numbers.counts.keySet().removeIf(database -> !exists.test(database));
     }
 
+    /// Returns the sum of the counted changes under these storage numbers.
+    public long countedChanges(int[] storages) {
+        return Arrays.stream(storages).mapToLong(modified::of).sum();
+    }
+
     /// Counts all changes that this node has applied, for [StoredSizes#modifiedRows].
     public void countChanges() {
         while (!modified.catchUp()) {
@@ -161,7 +166,7 @@ public final class StoredTables implements TableAccess {
         boolean isNew =
                 statistics == null
                         || (statistics.storage() != 0 && statistics.storage() != table.storage());
-        return Math.max(modified.of(table), isNew ? liveRows.getAsLong() : 0);
+        return Math.max(modified.of(table.storage()), isNew ? liveRows.getAsLong() : 0);
     }
 
     /// Returns the cache of the catalogs that FOR SYSTEM_TIME AS OF has needed.

@@ -54,6 +54,12 @@ public final class DatabaseKeys {
         return Key.wrap(key);
     }
 
+    /// Returns the database in the stored key of a catalog object; [#FIRST] for a shared object.
+    public static int database(Key stored) {
+        var bytes = stored.bytes();
+        return bytes[1] == CatalogPrefix.IN_DATABASE ? ByteBuffer.wrap(bytes).getInt(2) : FIRST;
+    }
+
     /// Returns the letter of the kind in the stored key of a catalog object.
     public static byte kind(byte[] stored) {
         return stored[stored[1] == CatalogPrefix.IN_DATABASE ? 1 + PART_BYTES : 1];
