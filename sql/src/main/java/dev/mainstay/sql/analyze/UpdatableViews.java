@@ -112,25 +112,19 @@ final class UpdatableViews {
                     case RangeEntry.Subquery inner
                             when inner.view() != 0
                                     && TargetTables.hasTrigger(relation(inner.view()), command) ->
-                            throw SqlException.unsupported(
-                                            "writing through a view to a view with an INSTEAD OF"
-                                                    + " trigger")
-                                    .withHint(
-                                            "Give view \""
-                                                    + view.name()
-                                                    + "\" a trigger of its own.");
+                            throw overTrigger(view);
                     case RangeEntry.Subquery inner when inner.view() != 0 ->
                             open(relation(inner.view()), entry, isCascaded);
                     default ->
                             throw notUpdatable(
                                     view, "Views that do not select from a single table or view");
                 };
-        var columns = new ArrayList<Expr>();
-        for (var target : query.targets) {
-            if (!target.isJunk()) {
-                columns.add(replace(target.expression(), source, 0, below.columns()));
-            }
-        }
+        var columns =
+                query.targets.stream()
+                        .filter(target -> !target.isJunk())
+                        .map(target -> replace(target.expression(), source, 0, below.columns()))
+                        .toList();
+        var defaults = defaults(view, columns, below);
         var conditions =
                 query.where == null
                         ? below.conditions()
@@ -162,7 +156,13 @@ final class UpdatableViews {
                 isBarrier,
                 inner,
                 checks,
-                defaults(view, columns, below));
+                defaults);
+    }
+
+    private static SqlException overTrigger(Relation view) {
+        return SqlException.unsupported(
+                        "writing through a view to a view with an INSTEAD OF trigger")
+                .withHint("Give view \"" + view.name() + "\" a trigger of its own.");
     }
 
     private static List<ViewDefault> defaults(
