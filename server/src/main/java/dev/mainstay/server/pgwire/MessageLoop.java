@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.session.Session;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
@@ -47,6 +48,9 @@ final class MessageLoop {
     /// After an error, all messages up to the next Sync are skipped.
     private boolean isSkipping;
 
+    /// Whether the client has had ReadyForQuery for all its messages.
+    private boolean isReady = true;
+
     /// Whether a wait for the client has begun, and when. The wait outlasts a thread.
     private boolean isWaiting;
 
@@ -79,6 +83,18 @@ final class MessageLoop {
 
     /// Handles messages. Returns true if the client is silent, and false if it has left.
     boolean run() throws IOException {
+        try {
+            return handleMessages();
+        } catch (EOFException e) {
+            // Terminating a session ends its input, also within a message or a COPY.
+            if (isEnding.getAsBoolean()) {
+                throw ending();
+            }
+            throw e;
+        }
+    }
+
+    private boolean handleMessages() throws IOException {
         isResumed = isWaiting;
         while (true) {
             if (port.isDraining() && session.state() == 'I' && !in.hasMore() && !isWaiting) {
@@ -93,6 +109,8 @@ final class MessageLoop {
             } catch (SocketTimeoutException e) {
                 throw idleTimeout();
             }
+            // Comes first, so that a termination is either seen here or kept as a cancel request.
+            session.beginMessage();
             if (isEnding.getAsBoolean()) {
                 throw ending();
             }
@@ -110,7 +128,7 @@ final class MessageLoop {
         }
         session.awaitClient();
         socket.applyKeepalives(session.settings());
-        socket.setTimeout((int) session.idleTimeoutMillis());
+        socket.setTimeout((int) idleTimeoutMillis());
         boolean isBetweenMessages = !in.hasMore();
         if (isBetweenMessages) {
             writing.unlock();
@@ -157,15 +175,20 @@ final class MessageLoop {
         return System.nanoTime() - waitBeganNanos;
     }
 
+    /// As in PostgreSQL, no idle timeout runs between a client's messages and their Sync.
+    private long idleTimeoutMillis() {
+        return isReady ? session.idleTimeoutMillis() : 0;
+    }
+
     private boolean isIdleTimeoutOver() {
-        long limit = session.idleTimeoutMillis();
+        long limit = idleTimeoutMillis();
         return limit != 0 && TimeUnit.NANOSECONDS.toMillis(waitedNanos()) >= limit;
     }
 
     /// Returns how long to wait: `wanted`, or less if the idle timeout ends earlier. 0 means for
     /// ever.
     int timeoutMillis(int wanted) {
-        long limit = session.idleTimeoutMillis();
+        long limit = idleTimeoutMillis();
         if (limit == 0) {
             return wanted;
         }
@@ -177,10 +200,11 @@ final class MessageLoop {
         if (isSkipping && type != 'S') {
             return;
         }
+        // CopyData, CopyDone and CopyFail are left over from a failed COPY here, and are ignored.
+        isReady &= type == 'd' || type == 'c' || type == 'f';
         try {
             if (messages.handle(type)) {
-                isSkipping = false;
-                client.ready(session);
+                ready();
             }
         } catch (SqlException e) {
             fail(type, e);
@@ -196,6 +220,12 @@ final class MessageLoop {
         }
     }
 
+    private void ready() throws IOException {
+        isSkipping = false;
+        isReady = true;
+        client.ready(session);
+    }
+
     private void fail(int type, SqlException error) throws IOException {
         if (isEnding.getAsBoolean()) {
             // A shutdown error gives the reason; any other is only how the statement was
@@ -209,8 +239,7 @@ final class MessageLoop {
                     "terminating connection because protocol synchronization was lost");
         }
         if (MessageDispatcher.needsReadyForQuery(type)) {
-            isSkipping = false;
-            client.ready(session);
+            ready();
         } else {
             isSkipping = true;
         }

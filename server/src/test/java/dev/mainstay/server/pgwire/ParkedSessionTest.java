@@ -1,6 +1,7 @@
 package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.support.Await;
@@ -63,11 +64,37 @@ class ParkedSessionTest {
 
     @Test
     void idleTimeouts_endParkedSessions() throws IOException {
+        var unsynced = connect("Q set idle_session_timeout = 1200");
+        unsynced.run("P a select 42");
         var idle = connect("Q set idle_session_timeout = 1300");
         var inBlock = connect("Q begin; set idle_in_transaction_session_timeout = 1300");
 
         assertThat(idle.next()).contains("57P05");
         assertThat(inBlock.next()).contains("25P03");
+        assertThat(unsynced.run("B '' a | E '' | S")).startsWith("1 2 Row(42)");
+    }
+
+    @Test
+    void aSessionThatIsTerminatedDuringCopy_tellsItsClient() throws IOException {
+        var loader = connect("Q create table t (id int)");
+        loader.run("P a copy t from stdin | B '' a | E ''");
+        assertThat(List.of(loader.next(), loader.next(), loader.next())).endsWith("CopyIn(0)");
+        sessions.terminateAll();
+        assertThat(loader.next()).contains("57P01");
+    }
+
+    @Test
+    void aCancelRequest_isIgnoredWhileIdle_andKeptOnceAMessageIsRead() throws IOException {
+        var client = connect("Q select 1");
+        var session = sessions.open().iterator().next();
+        awaitParked();
+        session.cancel();
+        assertThat(client.run("Q select 2")).contains("Row(2)");
+        awaitParked();
+        session.beginMessage();
+        session.cancel();
+        assertThatThrownBy(() -> session.query("select 3"))
+                .hasMessage("canceling statement due to user request");
     }
 
     @Test

@@ -9,7 +9,11 @@ import dev.mainstay.sql.txn.SnapshotTooOld;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement must be cancelled, and why. Any thread requests a cancellation,
-/// and the session's thread acts on it. A request is ignored while no statement runs.
+/// and the session's thread acts on it. A request is ignored while the session waits for its
+/// client.
+///
+/// A client's messages run in several steps: parsing, binding, and each statement. A cancel request
+/// that one step has not noticed, or that comes between two steps, ends the next step.
 public final class Cancellation {
 
     static final String BY_USER = "canceling statement due to user request";
@@ -25,14 +29,35 @@ public final class Cancellation {
     private volatile boolean isWriting;
     private volatile @Nullable String reason;
 
+    /// Whether the session works on its client's messages. Volatile: written under `this` by the
+    /// session's thread.
+    private volatile boolean isBusy;
+
+    /// Whether a user's request has ended no step yet. Volatile: any thread sets it under `this`.
+    private volatile boolean isPending;
+
     Cancellation(Runnable wake, AdmissionControl control) {
         this.wake = wake;
         this.admission = new Admission(control, this::checkInterrupts);
     }
 
+    void setBusy(boolean isNow) {
+        if (isBusy != isNow) {
+            synchronized (this) {
+                isBusy = isNow;
+                isPending = false;
+            }
+        }
+    }
+
+    /// Begins a step. Throws if a cancel request is pending.
     synchronized void begin() {
         end();
         reason = null;
+        if (isPending) {
+            isPending = false;
+            throw new SqlException(SqlState.QUERY_CANCELED, BY_USER);
+        }
         isWriting = false;
         begunNanos = System.nanoTime();
         isRunning = true;
@@ -63,6 +88,7 @@ public final class Cancellation {
 
     void request(String why) {
         synchronized (this) {
+            isPending |= isBusy && why.equals(BY_USER);
             if (!isRunning) {
                 return;
             }
@@ -89,6 +115,7 @@ public final class Cancellation {
     void checkReason() {
         var why = reason;
         if (why != null && isRunning) {
+            isPending = false;
             throw new SqlException(SqlState.QUERY_CANCELED, why);
         }
     }

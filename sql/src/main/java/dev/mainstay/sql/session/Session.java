@@ -245,8 +245,14 @@ public final class Session implements AutoCloseable {
         return explained;
     }
 
+    /// Keeps cancel requests from now until the session waits for its client again.
+    public void beginMessage() {
+        context.cancellation.setBusy(true);
+    }
+
     /// Marks the session as waiting for its client.
     public void idle() {
+        context.cancellation.setBusy(false);
         context.admission.leave();
         context.isInImplicitBlock = false;
         context.isInMultiStatementQuery = false;
@@ -256,6 +262,7 @@ public final class Session implements AutoCloseable {
 
     /// Notes that the session's thread is about to wait for the client's next message.
     public void awaitClient() {
+        context.cancellation.setBusy(false);
         context.admission.leave();
         NodeHeap.OF_PROCESS.done();
     }
