@@ -6,6 +6,7 @@ services:
     restart: unless-stopped
     stop_grace_period: 1m
     mem_limit: 2g
+    ulimits: {nofile: 262144}
     environment:
       POSTGRES_USER: app
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?choose a password}
