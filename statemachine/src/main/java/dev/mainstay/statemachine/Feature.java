@@ -113,6 +113,9 @@ public enum Feature {
     /// Stored SQL gives the field names of a whole row whose columns need other aliases.
     FIELD_NAMES(4, "field names in a stored query"),
 
+    /// Stored SQL has a form or calls a built-in function that PostgreSQL 15 lacks.
+    NEWER_SQL(4, "SQL of PostgreSQL 16 or later in a stored definition"),
+
     /// A database in which case and character classes follow LC_CTYPE.
     CTYPE(4, "LC_CTYPE"),
 

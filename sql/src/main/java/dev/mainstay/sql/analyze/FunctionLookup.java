@@ -39,15 +39,23 @@ final class FunctionLookup {
         this.analysis = analysis;
     }
 
+    /// Finds the function. The built-in functions that PostgreSQL 15 lacks count only if no other
+    /// function fits, so that they never take a call away from a user's function.
+    ///
     /// @param names the names of the trailing named arguments
     Found find(FuncCall call, List<Expr> arguments, List<String> names) {
+        var found = find(call, arguments, names, false);
+        return found instanceof Found.Missing ? find(call, arguments, names, true) : found;
+    }
+
+    private Found find(FuncCall call, List<Expr> arguments, List<String> names, boolean withNewer) {
         boolean isSpread = !call.funcVariadic();
         int count = arguments.size();
         int[] actual = new int[count];
         for (int i = 0; i < count; i++) {
             actual[i] = arguments.get(i).type();
         }
-        var candidates = candidates(call, count, names, isSpread);
+        var candidates = candidates(call, count, names, isSpread, withNewer);
         var best = exact(candidates, actual);
         if (best == null) {
             if (count == 1 && names.isEmpty() && bound(call) == null) {
@@ -124,7 +132,7 @@ final class FunctionLookup {
 
     /// @param isSpread whether several arguments may match a VARIADIC parameter
     private List<OverloadCandidate> candidates(
-            FuncCall call, int count, List<String> names, boolean isSpread) {
+            FuncCall call, int count, List<String> names, boolean isSpread, boolean withNewer) {
         var bound = bound(call);
         if (bound != null) {
             var only = candidate(bound, count, names, isSpread, 0);
@@ -138,6 +146,9 @@ final class FunctionLookup {
         analysis.reportSchema(schema);
         var found = new ArrayList<OverloadCandidate>();
         for (var procedure : ProcedureCatalog.named(analysis.catalog, qualified.name())) {
+            if (procedure.isNewer() && !withNewer) {
+                continue;
+            }
             int home = procedure.namespace();
             int position =
                     namespace == 0 ? analysis.searchPath.indexOf(home) : namespace == home ? 0 : -1;

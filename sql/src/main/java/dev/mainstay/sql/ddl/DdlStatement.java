@@ -150,7 +150,8 @@ public final class DdlStatement {
 
     /// Returns a deparser for the SQL that this statement stores.
     public Deparser deparser() {
-        return Deparser.forStorage(view(), allows(Feature.FIELD_NAMES));
+        return Deparser.forStorage(view(), allows(Feature.FIELD_NAMES))
+                .checkingNewerSql(() -> context.transactions().store().require(Feature.NEWER_SQL));
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.

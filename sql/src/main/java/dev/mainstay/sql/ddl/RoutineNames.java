@@ -135,6 +135,7 @@ public final class RoutineNames {
         if (ProcedureCatalog.named(ddl.view(), object.names().getLast()).stream()
                 .anyMatch(known ->
                         ddl.view().routine(known.oid()) == null
+                                && !known.isNewer()
                                 && (types == null || types.equals(known.argumentTypes())))) {
             return SqlErrors.denied("must be owner of function " + object.names().getLast());
         }

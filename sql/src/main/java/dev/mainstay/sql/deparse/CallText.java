@@ -30,6 +30,9 @@ final class CallText {
     }
 
     private static SqlWriter name(SqlWriter out, Procedure procedure) {
+        if (procedure.isNewer()) {
+            out.requireNewerSql();
+        }
         out.add(out.names.objects().procedure(procedure));
         if (out.style.isExact() && out.catalog().routine(procedure.oid()) != null) {
             // The comment binds the call to this overload. Older builds skip it.

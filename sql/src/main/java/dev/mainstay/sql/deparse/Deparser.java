@@ -20,12 +20,30 @@ public final class Deparser {
     /// True for the text of a new definition, whose depth is limited.
     private final boolean isLimited;
 
+    /// Runs before a form or function that PostgreSQL 15 lacks is written, and may refuse it.
+    private final Runnable newerSqlCheck;
+
     /// Returns a deparser for the body of a function, which writes parameters by name.
     public Deparser ofFunction(Routine routine) {
-        return new Deparser(names.ofFunction(routine), formats, style, isLimited);
+        return new Deparser(names.ofFunction(routine), formats, style, isLimited, newerSqlCheck);
+    }
+
+    /// Returns a deparser that runs `check` wherever it writes SQL that PostgreSQL 15 lacks.
+    public Deparser checkingNewerSql(Runnable check) {
+        return new Deparser(names, formats, style, isLimited, check);
     }
 
     private Deparser(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
+        this(names, formats, style, isLimited, () -> {});
+    }
+
+    private Deparser(
+            CurrentNames names,
+            Formats formats,
+            DeparseStyle style,
+            boolean isLimited,
+            Runnable newerSqlCheck) {
+        this.newerSqlCheck = newerSqlCheck;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
@@ -65,7 +83,7 @@ public final class Deparser {
     public String expression(Expr expression, @Nullable Relation relation) {
         return StatementErrors.guardDepth(() -> {
             var own = names.with(relation);
-            var writer = new SqlWriter(own, formats, style, isLimited);
+            var writer = new SqlWriter(own, formats, style, isLimited, newerSqlCheck);
             if (relation != null) {
                 writer.enter(DeparseLevel.of(own, relation));
             }
@@ -76,7 +94,7 @@ public final class Deparser {
 
     /// Writes a constant without its type.
     String literal(Expr.Const constant) {
-        var writer = new SqlWriter(names, formats, style, isLimited);
+        var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
         LiteralText.write(writer, constant, LiteralText.Label.NEVER);
         return writer.text();
     }
@@ -84,7 +102,7 @@ public final class Deparser {
     /// Deparses the WHEN condition of a trigger.
     public String triggerCondition(Expr expression, Relation table) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited);
+            var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
             writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -103,7 +121,7 @@ public final class Deparser {
     /// @param columns the names for the result columns; empty to keep the query's own
     public String query(Query query, List<String> columns) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited);
+            var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
             // PostgreSQL's views have two hidden tables of these names.
             writer.reserve(List.of("old", "new"));
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
@@ -115,7 +133,7 @@ public final class Deparser {
     /// Deparses a statement in the body of a function.
     public String statement(Query query) {
         return StatementErrors.guardDepth(() -> {
-            var writer = new SqlWriter(names, formats, style, isLimited);
+            var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
             writer.indent(1);
             QueryText.write(writer, query, QueryText.names(query), false);
             return writer.text();

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
@@ -66,6 +67,13 @@ public final class ObjectNameText {
     }
 
     public String procedure(Procedure procedure) {
+        if (procedure.isNewer()
+                && (isForStorage
+                        || ProcedureCatalog.hasUserFunction(
+                                catalog, procedure.name(), catalog.searchPath()))) {
+            // The bare name could mean the user's function.
+            return schema(PG_CATALOG) + "." + IdentifierQuoting.quote(procedure.name());
+        }
         return procedure(procedure.namespace(), procedure.name());
     }
 

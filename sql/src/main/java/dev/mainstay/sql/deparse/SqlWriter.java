@@ -33,6 +33,7 @@ final class SqlWriter {
     private int indent;
     private int depth;
     private final boolean isLimited;
+    private final Runnable newerSqlCheck;
     private @Nullable DeparseLevel level;
     private List<String> reserved = List.of();
 
@@ -40,11 +41,24 @@ final class SqlWriter {
     private boolean isPrefixing;
 
     /// @param isLimited true to enforce [Nesting#DEFINITION]
-    SqlWriter(CurrentNames names, Formats formats, DeparseStyle style, boolean isLimited) {
+    SqlWriter(
+            CurrentNames names,
+            Formats formats,
+            DeparseStyle style,
+            boolean isLimited,
+            Runnable newerSqlCheck) {
+        this.newerSqlCheck = newerSqlCheck;
         this.isLimited = isLimited;
         this.names = names;
         this.formats = formats;
         this.style = style;
+    }
+
+    /// Announces a form that PostgreSQL 15 lacks. Throws 55000 if the text is to be stored while a
+    /// member of the cluster cannot read such forms.
+    SqlWriter requireNewerSql() {
+        newerSqlCheck.run();
+        return this;
     }
 
     /// Begins to write a part that is so many levels deeper. [#ascend] ends the part.

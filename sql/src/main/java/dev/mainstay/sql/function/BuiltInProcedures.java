@@ -11,9 +11,11 @@ import dev.mainstay.sql.type.PgType;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The `pg_proc` rows of all 3,244 built-in functions of PostgreSQL, whether or not Mainstay
@@ -28,8 +30,14 @@ public final class BuiltInProcedures {
     private final Map<Integer, Procedure> byOid = new HashMap<>();
     private final Map<Integer, Procedure> nameless = new HashMap<>();
     private final Map<String, List<Procedure>> byName = new HashMap<>();
+    private final Set<Integer> newer = new HashSet<>();
 
     private BuiltInProcedures() {
+        for (var row : Seed.ofOwn("pg_proc").rows()) {
+            if (row.oid("pronamespace") == PG_CATALOG) {
+                newer.add(row.oid("oid"));
+            }
+        }
         Seed.of("pg_proc").rows().forEach(this::add);
 
         addCast(BuiltInCasts.INT4_TO_OID, "oid", Oids.INT4, Oids.OID, "int4tooid");
@@ -72,6 +80,11 @@ public final class BuiltInProcedures {
     /// Returns a function that must exist, because an analyzed expression refers to it.
     public static Procedure get(int oid) {
         return Objects.requireNonNull(of(oid), () -> "no function " + oid);
+    }
+
+    /// Returns true for the functions of `pg_catalog` in `seed/own`, which PostgreSQL 15 lacks.
+    static boolean isNewer(int oid) {
+        return BUILT_IN.newer.contains(oid);
     }
 
     public static List<Procedure> named(String name) {

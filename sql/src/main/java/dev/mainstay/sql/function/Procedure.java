@@ -45,6 +45,12 @@ public record Procedure(
                 : function;
     }
 
+    /// Returns true for a built-in function that PostgreSQL 15 lacks. Such a function yields to a
+    /// user's function of the same name, and stored SQL may call it only after an upgrade.
+    public boolean isNewer() {
+        return BuiltInProcedures.isNewer(oid);
+    }
+
     /// Returns the names of the parameters that a call passes; none if no parameter has a name.
     public List<String> inputNames() {
         if (modes.isEmpty() || names.isEmpty()) {

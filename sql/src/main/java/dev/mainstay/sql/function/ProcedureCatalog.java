@@ -48,9 +48,14 @@ public final class ProcedureCatalog {
     }
 
     /// Returns the functions of this name in these schemas, without those that a function of an
-    /// earlier schema hides by having the same argument types.
+    /// earlier schema hides by having the same argument types. A user's function hides all
+    /// [newer][Procedure#isNewer] built-in functions of its name.
     public static List<Procedure> visible(CatalogView catalog, String name, List<Integer> path) {
-        var named = named(catalog, name);
+        boolean hidesNewer = hasUserFunction(catalog, name, path);
+        var named =
+                named(catalog, name).stream()
+                        .filter(known -> !(hidesNewer && known.isNewer()))
+                        .toList();
         var found = new LinkedHashMap<List<Integer>, Procedure>();
         for (int namespace : path) {
             named.stream()
@@ -58,6 +63,12 @@ public final class ProcedureCatalog {
                     .forEach(known -> found.putIfAbsent(known.argumentTypes(), known));
         }
         return List.copyOf(found.values());
+    }
+
+    /// Returns true if one of these schemas has a user-defined function of this name.
+    public static boolean hasUserFunction(CatalogView catalog, String name, List<Integer> path) {
+        return catalog.routines(name).stream()
+                .anyMatch(routine -> path.contains(routine.namespace()));
     }
 
     /// Puts an extension's function into its schema, which is 0 unless the extension is installed.

@@ -31,6 +31,13 @@ public final class Seed {
         return seed;
     }
 
+    /// Loads only the rows of a table that neither PostgreSQL 15 nor an extension has.
+    public static Seed ofOwn(String table) {
+        var seed = new Seed();
+        seed.read("own/" + table);
+        return seed;
+    }
+
     /// Loads only the extensions' rows of a table.
     public static Seed ofExtensions(String table) {
         var seed = new Seed();
