@@ -91,6 +91,9 @@ public enum Feature {
     /// An index with an expression or a predicate records the entries that it made for each row.
     ENTRY_RECORDS(4, "an index that records its entries"),
 
+    /// The extension `vector`, with its types and index methods.
+    VECTORS(4, "this extension"),
+
     /// The extension `amcheck`, and the grants on its functions.
     AMCHECK(4, "this extension"),
 

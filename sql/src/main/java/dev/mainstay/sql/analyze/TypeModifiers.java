@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
@@ -37,6 +38,8 @@ final class TypeModifiers {
             case Oids.BPCHAR -> length("char", MAX_CHARACTERS, modifiers) + HEADER;
             case Oids.BIT -> length("bit", MAX_BITS, modifiers);
             case Oids.VARBIT -> length("varbit", MAX_BITS, modifiers);
+            case Oids.VECTOR -> FloatVector.Precision.SINGLE.typmod(only(modifiers));
+            case Oids.HALFVEC -> FloatVector.Precision.HALF.typmod(only(modifiers));
             case Oids.NUMERIC -> numeric(modifiers);
             case Oids.TIME, Oids.TIMETZ, Oids.TIMESTAMP, Oids.TIMESTAMPTZ ->
                     Math.min(only(modifiers), MAX_TIME_PRECISION);

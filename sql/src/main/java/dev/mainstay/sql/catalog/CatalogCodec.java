@@ -93,6 +93,7 @@ public final class CatalogCodec {
                                     Feature.EXTENSION_OBJECTS,
                                     e.oid() > BuiltInObjects.STATEMENT_STATISTICS)
                             .uses(Feature.AMCHECK, e.oid() == RestrictedFunctions.AMCHECK)
+                            .uses(Feature.VECTORS, e.name().equals("vector"))
                             .number(Extension.toStored(e.oid()))
                             .text(e.name())
                             .number(e.namespace())

@@ -126,7 +126,8 @@ public final class ObjectNameText {
         }
         return type.namespace() == PG_CATALOG
                 ? TypeNames.format(type, typmod)
-                : qualified(type.namespace(), type.name(), catalog.isVisible(type));
+                : qualified(type.namespace(), type.name(), catalog.isVisible(type))
+                        + TypeNames.dimensions(type, typmod);
     }
 
     private @Nullable PgType element(PgType type) {

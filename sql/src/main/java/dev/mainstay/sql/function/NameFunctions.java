@@ -50,9 +50,19 @@ public final class NameFunctions {
                     ? TypeNames.format(builtIn)
                     : TypeNames.format(builtIn, int4(typmod));
         }
+        if (builtIn != null
+                && builtIn.isArray()
+                && typmod != null
+                && builtIn.element() >= Oids.CITEXT) {
+            return formatType(env, builtIn.element(), typmod) + "[]";
+        }
+        var modifier =
+                builtIn == null || typmod == null
+                        ? ""
+                        : TypeNames.dimensions(builtIn, int4(typmod));
         return env.catalog().type((int) oid) == null
                 ? "???"
-                : env.formats().names().name(Oids.REGTYPE, oid);
+                : env.formats().names().name(Oids.REGTYPE, oid) + modifier;
     }
 
     private static String types(CallSite call, PgArray oids) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.cluster.SlotFunctions;
 import dev.mainstay.sql.function.cluster.UndoProcedures;
 import dev.mainstay.sql.function.extension.CitextFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
+import dev.mainstay.sql.function.extension.FloatVectorFunctions;
 import dev.mainstay.sql.function.extension.HstoreFunctions;
 import dev.mainstay.sql.function.extension.PasswordFunctions;
 import dev.mainstay.sql.function.extension.TrigramFunctions;
@@ -38,6 +39,7 @@ public final class FunctionLibrary implements Builtins.Library {
         PasswordFunctions.register(builtins);
         TrigramFunctions.register(builtins);
         UuidFunctions.register(builtins);
+        FloatVectorFunctions.register(builtins);
         FormatFunctions.register(builtins);
         JsonFunctions.register(builtins);
         LargeObjectFunctions.register(builtins);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.DomainCodec;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
@@ -130,6 +131,7 @@ public interface KeyEncoder {
             case Oids.TSQUERY -> (sink, value) -> sink.raw(((TsQuery) value).sortKey());
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);
             case Oids.BIT, Oids.VARBIT -> (sink, value) -> text(sink, value.toString());
+            case Oids.VECTOR, Oids.HALFVEC -> KeyEncoder::vector;
             case Oids.FLOAT4 -> (sink, value) -> sink.int4(ordered((Float) value));
             case Oids.FLOAT8 -> (sink, value) -> sink.int8(ordered((Double) value));
             case Oids.NUMERIC -> (sink, value) -> NumericKeys.write(sink, (Numeric) value);
@@ -175,6 +177,13 @@ public interface KeyEncoder {
                             "an index is too old for enum label \"" + value.label() + "\"")
                     .withHint("REINDEX the table.");
         }
+    }
+
+    private static void vector(KeyBuilder sink, Object value) {
+        for (float element : ((FloatVector) value).elements()) {
+            sink.int1(1).int4(ordered(element));
+        }
+        sink.int1(0);
     }
 
     private static void text(KeyBuilder sink, Object value) {

@@ -9,6 +9,9 @@ public final class Oids {
     /// The types of the extensions of the same names.
     public static final int CITEXT = 2_000_004_000;
 
+    public static final int VECTOR = 2_000_012_000;
+    public static final int HALFVEC = 2_000_012_113;
+
     public static final int HSTORE = 2_000_005_000;
 
     public static final int BOOL = 16;

@@ -24,6 +24,8 @@ final class ScalarCodecs {
                 .add("macaddr8_in", new MacCodec(8));
         codecs.add("pg_snapshot_in", new SnapshotCodec())
                 .add("txid_snapshot_in", new SnapshotCodec());
+        codecs.add("vector_in", new FloatVectorCodec(FloatVector.Precision.SINGLE))
+                .add("halfvec_in", new FloatVectorCodec(FloatVector.Precision.HALF));
         codecs.add("anyarray_in", new AnyArrayCodec());
         codecs.add("aclitemin", new AclItemCodec());
         codecs.add("hstore_in", new HstoreCodec());

@@ -61,8 +61,13 @@ public final class TypeNames {
                 yield name.substring(0, word) + length(typmod) + name.substring(word);
             }
             case Oids.INTERVAL -> name + interval(typmod);
-            default -> name;
+            default -> name + dimensions(type, typmod);
         };
+    }
+
+    /// Returns the `(3)` of `vector(3)` or `halfvec(3)`, and nothing for any other type.
+    public static String dimensions(PgType type, int typmod) {
+        return type.codec() instanceof FloatVectorCodec ? length(typmod) : "";
     }
 
     private static String length(int length) {

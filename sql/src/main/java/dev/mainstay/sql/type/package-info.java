@@ -34,6 +34,7 @@
 /// | interval | [Interval] |
 /// | uuid | `java.util.UUID` |
 /// | jsonb | [Json] |
+/// | vector, halfvec | [FloatVector] |
 /// | hstore | [Hstore] |
 /// | jsonpath | `json.path.JsonPath` |
 /// | tsvector, tsquery | [TsVector], [TsQuery] |

@@ -183,6 +183,9 @@ public final class CreateIndex {
 
     static IndexMethod method(String name) {
         var method = IndexMethod.find(name);
+        if (name.equals("hnsw") || name.equals("ivfflat")) {
+            throw SqlException.unsupported("access method \"" + name + "\"");
+        }
         if (method == null) {
             throw SqlErrors.undefinedObject("access method \"" + name + "\" does not exist");
         }

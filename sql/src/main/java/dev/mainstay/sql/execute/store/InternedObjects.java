@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
@@ -54,6 +55,7 @@ final class InternedObjects {
     /// Returns the type whose codec writes such a value, or null if the value is interned instead.
     static @Nullable PgType typeOf(Object value) {
         return switch (value) {
+            case FloatVector vector -> Types.get(vector.precision().oid());
             case Numeric _ -> Types.get(Oids.NUMERIC);
             case Hstore _ -> Types.get(Oids.HSTORE);
             case Json _ -> Types.get(Oids.JSONB);

@@ -3,6 +3,7 @@
 /// - `hstore`: [HstoreFunctions], [HstoreRecords].
 /// - `pgcrypto`: [DigestFunctions], and [PasswordFunctions] with [Bcrypt] and [Md5Crypt].
 /// - `pg_trgm`: [TrigramFunctions], and [Trigrams], which indexes use too.
+/// - `vector`: [FloatVectorFunctions], [VectorDistances], [VectorAverage].
 @NullMarked
 package dev.mainstay.sql.function.extension;
 
