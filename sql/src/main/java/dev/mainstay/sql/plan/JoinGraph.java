@@ -196,6 +196,10 @@ final class JoinGraph {
             }
             return;
         }
+        var inFirstBlock = scope.isNullable() ? null : TidMatcher.oneTimeFilter(condition, level);
+        if (inFirstBlock != null) {
+            oneTimeFilters.add(inFirstBlock);
+        }
         var delay = delay(seen, true);
         if (delay.nullable() == 0 && classes.add(condition, scope.region())) {
             return;

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
@@ -13,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 final class TidMatcher {
 
     private static final int TID_EQUAL = 387;
+    private static final int TID_LESS = 2799;
+    private static final int TID_GREATER = 2800;
+    private static final int TID_LESS_OR_EQUAL = 2801;
+    private static final int TID_GREATER_OR_EQUAL = 2802;
+    private static final int TID_LESS_FUNCTION = 2791;
 
     private TidMatcher() {}
 
@@ -26,6 +33,35 @@ final class TidMatcher {
                     }
                 })
                 .toList();
+    }
+
+    /// Returns the one-time filter that a lower bound on `ctid` implies, or null. All rows lie in
+    /// block 0, and without this filter each later range of a bulk reader would scan the table.
+    static @Nullable Expr oneTimeFilter(Expr condition, QueryLevel level) {
+        if (!(condition instanceof Expr.OperatorCall call) || call.kind() != OperatorForm.PLAIN) {
+            return null;
+        }
+        var sides =
+                switch (call.operator()) {
+                    case TID_GREATER, TID_GREATER_OR_EQUAL -> call.arguments();
+                    case TID_LESS, TID_LESS_OR_EQUAL -> call.arguments().reversed();
+                    default -> null;
+                };
+        if (sides == null
+                || !(sides.getFirst() instanceof Expr.Var ctid)
+                || ctid.attribute() != TidLookup.CTID
+                || level.bits(sides.getLast()) != 0
+                || VolatilityCheck.isVolatile(sides.getLast())
+                || ExprTree.contains(sides.getLast(), part -> part instanceof Expr.SubPlan)) {
+            return null;
+        }
+        var end = new Expr.Const(Oids.TID, -1, RowId.AFTER_ALL, 0);
+        var filter =
+                Simplifier.simplify(
+                        level.planning.context,
+                        new Expr.OperatorCall(
+                                OperatorForm.PLAIN, TID_LESS, TID_LESS_FUNCTION, Oids.BOOL, List.of(sides.getLast(), end), 0));
+        return filter.equals(Simplifier.TRUE) ? null : filter;
     }
 
     /// The condition is not exact: the scan finds a row by its key, and the filter tests its

@@ -72,7 +72,7 @@ final class TidScan implements Rows {
                 if (isOfTable(id.key().bytes())) {
                     found.add(id.key());
                 }
-            } else if (tid != null && !tid.equals(RowId.BEFORE_ALL)) {
+            } else if (tid != null && !RowId.isBlockBoundary(tid)) {
                 throw RowId.notComparable();
             }
         }

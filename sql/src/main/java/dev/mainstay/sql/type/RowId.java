@@ -12,14 +12,25 @@ import org.jspecify.annotations.Nullable;
 /// the text has the usual form with longer numbers, the key and the version, and there is no binary
 /// form. A `tid` such as `(0,1)` names no row, and comparing it with a `ctid` fails with 0A000.
 ///
+/// Bulk readers split a table at [block boundaries][#isBlockBoundary]. For them all rows lie inside
+/// block 0. Any spread over more blocks would lose rows, because a reader may stop at the table's
+/// size, which is an estimate that differs between nodes and moments.
+///
 /// @param version a hash of the row's bytes, or [#ANY_VERSION]. The revision would not do, because
 ///   a transaction's own rows get theirs only at the commit. The key alone tells rows apart
 public record RowId(Bytes key, long version) implements Comparable<RowId> {
     /// Equals every version of the row, for WHERE CURRENT OF.
     public static final long ANY_VERSION = 0;
 
+    /// Sorts after every row, and before the end of block 0.
+    public static final RowId AFTER_ALL =
+            new RowId(Bytes.wrap(new byte[] {'u', 0, 0, 0, 0, 0}), ANY_VERSION);
+
     /// `(0,0)`, which lies before every row in PostgreSQL too.
-    public static final Long BEFORE_ALL = 0L;
+    private static final Long BEFORE_ALL = 0L;
+
+    /// The most rows that a block of PostgreSQL holds.
+    private static final int BLOCK_ROWS_MAX = 291;
 
     /// Converting longer keys to and from decimal digits would take too long.
     private static final int PRINTED_BYTES_MAX = 8_192;
@@ -101,10 +112,19 @@ public record RowId(Bytes key, long version) implements Comparable<RowId> {
         if (a instanceof Long x && b instanceof Long y) {
             return x.compareTo(y);
         }
-        if (!a.equals(BEFORE_ALL) && !b.equals(BEFORE_ALL)) {
+        var address = a instanceof RowId ? b : a;
+        if (!isBlockBoundary(address)) {
             throw notComparable();
         }
-        return a instanceof RowId ? 1 : -1;
+        int rowOrder = address.equals(BEFORE_ALL) ? 1 : -1;
+        return a instanceof RowId ? rowOrder : -rowOrder;
+    }
+
+    /// Returns whether a `tid` lies before or after all rows of its block, as `(7,0)` and
+    /// `(7,65535)` do. Such a value names no row in PostgreSQL either.
+    public static boolean isBlockBoundary(Object tid) {
+        return tid instanceof Long address
+                && ((address & 0xFFFF) == 0 || (address & 0xFFFF) > BLOCK_ROWS_MAX);
     }
 
     /// Hashes a value of the type `tid`.

@@ -18,8 +18,8 @@ final class TidEquality implements HashableEquality {
 
     @Override
     public int hash(Object value) {
-        if (value.equals(RowId.BEFORE_ALL)) {
-            return 0;
+        if (RowId.isBlockBoundary(value)) {
+ return Long.hashCode(RowId.hash(value));
         }
         if (seen != null && !seen.isInstance(value)) {
             throw RowId.notComparable();
