@@ -28,6 +28,7 @@ import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.service.ObjectDescriber;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.system.InheritanceTables;
+import dev.mainstay.sql.system.RuleAction;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +110,7 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
             return new PartitionText(env.catalog(), deparser(isPretty), parent)
                     .bound(requireNonNull(partition.inheritance().bound()));
         }
-        if (sql.isEmpty() || QUERY.matcher(sql).lookingAt()) {
+        if (sql.isEmpty() || sql.startsWith(RuleAction.PREFIX) || QUERY.matcher(sql).lookingAt()) {
             throw SqlErrors.invalidParameter("input is a query, not an expression");
         }
         var column = relation == null ? null : onlyColumnWithDefault(sql, relation);
@@ -246,6 +247,15 @@ final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
         var query = Analyzer.forDefinitions(context()).readView(view);
         var columns = view.columns().stream().map(Column::name).toList();
         return deparser(isPretty).query(query, List.copyOf(columns));
+    }
+
+    @Override
+    public List<Origin> origins(Relation view, CatalogView catalog) {
+        var query =
+                Analyzer.forDefinitions(new AnalyzerContext(catalog, env.formats())).readView(view);
+        return query.targets.stream()
+                .map(target -> new Origin(target.sourceTable(), target.sourceColumn()))
+                .toList();
     }
 
     @Override

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.query.ExprTree;
-import dev.mainstay.sql.type.RowId;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.TidLookup;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.RowId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,12 @@ final class TidMatcher {
                 Simplifier.simplify(
                         level.planning.context,
                         new Expr.OperatorCall(
-                                OperatorForm.PLAIN, TID_LESS, TID_LESS_FUNCTION, Oids.BOOL, List.of(sides.getLast(), end), 0));
+                                OperatorForm.PLAIN,
+                                TID_LESS,
+                                TID_LESS_FUNCTION,
+                                Oids.BOOL,
+                                List.of(sides.getLast(), end),
+                                0));
         return filter.equals(Simplifier.TRUE) ? null : filter;
     }
 

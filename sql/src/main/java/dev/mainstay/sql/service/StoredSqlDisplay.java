@@ -46,6 +46,12 @@ public interface StoredSqlDisplay {
     /// Formats a view's query, without a semicolon.
     String view(Relation view, boolean isPretty);
 
+    /// The column of a table or view that a view's column passes on unchanged; else both are 0.
+    record Origin(int table, int column) {}
+
+    /// Returns the origin of each column of a view in `catalog`.
+    List<Origin> origins(Relation view, CatalogView catalog);
+
     /// Returns the numbers of a view's updatable columns, or null if the view is not updatable.
     @Nullable Set<Integer> writableColumns(Relation view);
 }

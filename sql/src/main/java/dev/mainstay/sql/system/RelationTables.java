@@ -233,7 +233,7 @@ final class RelationTables {
                                         .letter('O')
                                         .flag(true)
                                         .text("<>")
-                                        .text(definition));
+                                        .text(RuleAction.of(relation, definition, request)));
                     }
                 });
     }

@@ -19,7 +19,7 @@ final class TidEquality implements HashableEquality {
     @Override
     public int hash(Object value) {
         if (RowId.isBlockBoundary(value)) {
- return Long.hashCode(RowId.hash(value));
+            return Long.hashCode(RowId.hash(value));
         }
         if (seen != null && !seen.isInstance(value)) {
             throw RowId.notComparable();
