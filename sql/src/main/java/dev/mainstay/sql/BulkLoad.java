@@ -1,10 +1,15 @@
 package dev.mainstay.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.copy.CopyReader;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -88,10 +93,14 @@ final class BulkLoad implements Rows {
                         List.of(),
                         false,
                         List.of(table.oid()));
+        var values = values(table, columns, work, execution);
+        if (given instanceof CopyReader reader) {
+            connect(reader, table, columns, values, work, execution);
+        }
         var load =
                 new BulkLoad(
                         given,
-                        values(table, columns, work, execution),
+                        values,
                         condition(table, where, work, execution),
                         work.env().session().progress());
         execution.begin(statement, (_, _) -> load);
@@ -165,6 +174,40 @@ final class BulkLoad implements Rows {
             }
         }
         return values;
+    }
+
+    /// Lets the reader check domains for ON_ERROR, and replaces its DEFAULT markers in `values`.
+    private static void connect(
+            CopyReader reader,
+            Relation table,
+            List<Integer> columns,
+            @Nullable Evaluator[] values,
+            StatementContext work,
+            Execution execution) {
+        var checked = values.clone();
+        reader.setDomainCheck((field, row) -> {
+            var _ = requireNonNull(checked[columns.get(field) - 1]).value(row, Evaluator.NO_ROW);
+        });
+        for (int i = 0; i < columns.size() && reader.hasDefaultMarker(); i++) {
+            int field = i;
+            var column = table.columns().get(columns.get(field) - 1);
+            var input = requireNonNull(values[column.number() - 1]);
+            var expression = analyzer(work).defaultOf(table, column);
+            Evaluator standard =
+                    expression == null
+                            ? (_, _) -> {
+                                throw noDefault(column);
+                            }
+                            : Evaluators.compile(expression, execution);
+            values[column.number() - 1] =
+                    (row, other) -> (reader.isDefault(field) ? standard : input).value(row, other);
+        }
+    }
+
+    private static SqlException noDefault(Column column) {
+        return new SqlException(
+                        SqlState.BAD_COPY_FILE_FORMAT, "unexpected default marker in COPY data")
+                .withDetail("Column \"" + column.name() + "\" has no default value.");
     }
 
     /// Returns the expression for an input value, with a check of the column's domain if it has

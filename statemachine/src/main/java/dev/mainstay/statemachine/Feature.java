@@ -154,6 +154,13 @@ public enum Feature {
     /// Every member obeys the stored `max_connections` and `superuser_reserved_connections`.
     CONNECTION_LIMITS(4, "a limit on connections"),
 
+    /// The setting `transaction_timeout`, where it is stored.
+    TRANSACTION_TIMEOUT(4, "a stored transaction_timeout"),
+
+    /// The privilege MAINTAIN, the options INHERIT and SET of a role membership, and the predefined
+    /// roles of PostgreSQL 16 to 18.
+    NEWER_PRIVILEGES(4, "a privilege or predefined role of PostgreSQL 16 or later"),
+
     /// A load stores the rows of a table without a primary key under the keys that one would give
     /// them, so that adding the key moves no row.
     PRESUMED_KEYS(4, "a primary key that is added without a rewrite"),

@@ -29,14 +29,14 @@ final class RoleSteps {
                     || ' IS ' || quote_literal(shobj_description(oid, 'pg_authid')))
             """;
 
-    /// The options INHERIT and SET came with version 16.
+    /// The options INHERIT and SET came with version 16, and so did a row for each grantor.
     private static final String MEMBERSHIPS =
             """
-            SELECT pg_get_userbyid(roleid), pg_get_userbyid(member), bool_or(admin_option),
-                bool_or(coalesce((to_jsonb(m) ->> 'set_option')::boolean, true)
-                    AND coalesce((to_jsonb(m) ->> 'inherit_option')::boolean, rolinherit)
-                        = rolinherit)
-            FROM pg_auth_members m JOIN pg_roles r ON r.oid = member GROUP BY 1, 2 ORDER BY 1, 2
+            SELECT pg_get_userbyid(roleid), pg_get_userbyid(member), concat_ws(', ',
+                CASE WHEN bool_or(admin_option) THEN 'ADMIN OPTION' END,
+                'INHERIT ' || bool_or((to_jsonb(m) ->> 'inherit_option')::boolean),
+                'SET ' || bool_or((to_jsonb(m) ->> 'set_option')::boolean))
+            FROM pg_auth_members m GROUP BY 1, 2 ORDER BY 1, 2
             """;
 
     private static final String SETTINGS =
@@ -116,20 +116,9 @@ final class RoleSteps {
             if (member.startsWith("pg_") || existing.containsAll(List.of(role, member))) {
                 continue;
             }
-            var grant =
-                    "GRANT %s TO %s%s"
-                            .formatted(
-                                    identifier(role),
-                                    identifier(member),
-                                    row.get(2).equals("t") ? " WITH ADMIN OPTION" : "");
-            var step = new SchemaStep("MEMBERSHIP", "of " + member + " in " + role, grant, true);
-            if (row.get(3).equals("t")) {
-                steps.add(step);
-            } else {
-                findings.warning(
-                        step.toString(),
-                        "not copied: its options INHERIT and SET are not supported");
-            }
+            var options = row.get(2).isEmpty() ? "" : " WITH " + row.get(2);
+            var grant = "GRANT " + identifier(role) + " TO " + identifier(member) + options;
+            steps.add(new SchemaStep("MEMBERSHIP", "of " + member + " in " + role, grant, true));
         }
     }
 

@@ -41,6 +41,11 @@ final class PublisherConnection implements AutoCloseable {
                     "idle_in_transaction_session_timeout = 0",
                     "row_security = off");
 
+    /// PostgreSQL has this setting since version 17, and Mainstay although it reports 15.
+    private static final String NO_TRANSACTION_TIMEOUT =
+            "SELECT set_config('transaction_timeout', '0', false)"
+                    + " WHERE current_setting('transaction_timeout', true) IS NOT NULL";
+
     /// Has `money` printed as it is read here. A currency without two decimal places keeps its
     /// form, because an amount of 100 yen would otherwise arrive as 1.00.
     private static final String PLAIN_MONEY =
@@ -79,9 +84,7 @@ final class PublisherConnection implements AutoCloseable {
                 query("SET " + setting);
             }
             query(PLAIN_MONEY);
-            if (version >= 17) {
-                query("SET transaction_timeout = 0");
-            }
+            query(NO_TRANSACTION_TIMEOUT);
         } catch (SQLException e) {
             abort(connection);
             throw failure(what, e);

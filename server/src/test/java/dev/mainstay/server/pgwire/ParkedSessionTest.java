@@ -75,6 +75,21 @@ class ParkedSessionTest {
     }
 
     @Test
+    void transactionTimeout_endsIdleAndWorkingSessions_andRollsBack() throws IOException {
+        var other = connect("Q create table t (id int)");
+
+        var idle = connect("Q begin; insert into t values (1)");
+        var working = connect("Q begin; insert into t values (2)");
+
+        idle.run("P a set transaction_timeout = 1300 | B '' a | E '' | H");
+        assertThat(working.run("Q set transaction_timeout = 50; select pg_sleep(60); commit"))
+                .contains("25P04");
+        assertThat(List.of(idle.next(), idle.next(), idle.next(), idle.next()).getLast())
+                .contains("25P04");
+        assertThat(other.run("Q select count(*) from t")).contains("Row(0)");
+    }
+
+    @Test
     void aSessionThatIsTerminatedDuringCopy_tellsItsClient() throws IOException {
         var loader = connect("Q create table t (id int)");
         loader.run("P a copy t from stdin | B '' a | E ''");

@@ -9,11 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// The memberships among roles, and the groups that each role reaches through them. A database
 /// keeps its graph until roles change, so a privilege check costs the same for a member of
@@ -41,36 +39,53 @@ public final class RoleGraph {
         }
     }
 
-    private record Walk(int role, boolean needsInherit) {}
+    /// The option that a membership needs for a walk to follow it.
+    private enum Option {
+        NONE,
+        INHERIT,
+        SET
+    }
 
-    private final Map<Integer, List<Integer>> groupsOfMember = new HashMap<>();
+    private record Walk(int role, Option needed) {}
+
+    /// A membership in a group.
+    private record Edge(int group, boolean inherits, boolean canSet) {
+        boolean has(Option option) {
+            return switch (option) {
+                case NONE -> true;
+                case INHERIT -> inherits;
+                case SET -> canSet;
+            };
+        }
+    }
+
+    private final Map<Integer, List<Edge>> groupsOfMember = new HashMap<>();
     private final Map<Integer, List<Integer>> adminsOfGroup = new HashMap<>();
-
-    /// The members that are NOINHERIT.
-    private final Set<Integer> notInheriting = new HashSet<>();
 
     private final BoundedCache<Walk, Groups> reached = new BoundedCache<>(BYTES_KEPT);
 
     private RoleGraph(CatalogView catalog) {
         for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
             var membership = (RoleMembership) object;
-            add(groupsOfMember, membership.member(), membership.role());
+            add(membership, catalog);
             if (membership.isAdmin()) {
                 add(adminsOfGroup, membership.role(), membership.member());
             }
         }
         var database = catalog.database(catalog.databaseOid());
         if (database != null) {
-            add(groupsOfMember, database.owner(), BuiltInObjects.DATABASE_OWNER);
-        }
-        for (var role : catalog.roles()) {
-            if (!role.inherits()) {
-                notInheriting.add(role.oid());
-            }
+            add(
+                    new RoleMembership(BuiltInObjects.DATABASE_OWNER, database.owner(), 0, false),
+                    catalog);
         }
     }
 
-    private static void add(Map<Integer, List<Integer>> lists, int key, int value) {
+    private void add(RoleMembership membership, CatalogView catalog) {
+        var edge = new Edge(membership.role(), membership.inherits(catalog), membership.canSet());
+        add(groupsOfMember, membership.member(), edge);
+    }
+
+    private static <T> void add(Map<Integer, List<T>> lists, int key, T value) {
         lists.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(value);
     }
 
@@ -80,12 +95,16 @@ public final class RoleGraph {
 
     /// Returns the roles whose privileges a role has.
     Groups inherited(int role) {
-        return groups(new Walk(role, true));
+        return groups(new Walk(role, Option.INHERIT));
     }
 
     /// Returns whether a role is the group itself, or a direct or indirect member of it.
     public boolean isMember(int role, int group) {
-        return groups(new Walk(role, false)).contains(group);
+        return groups(new Walk(role, Option.NONE)).contains(group);
+    }
+
+    boolean canSetRole(int role, int group) {
+        return groups(new Walk(role, Option.SET)).contains(group);
     }
 
     /// Returns whether a role, or one of its groups, is a member of `group` WITH ADMIN OPTION.
@@ -101,8 +120,10 @@ public final class RoleGraph {
             var open = new ArrayDeque<>(List.of(walk.role));
             while (!open.isEmpty()) {
                 int member = open.pop();
-                if (found.add(member) && !(walk.needsInherit && notInheriting.contains(member))) {
-                    groupsOfMember.getOrDefault(member, List.of()).reversed().forEach(open::push);
+                if (found.add(member)) {
+                    groupsOfMember.getOrDefault(member, List.of()).reversed().stream()
+                            .filter(edge -> edge.has(walk.needed))
+                            .forEach(edge -> open.push(edge.group));
                 }
             }
             known = new Groups(found.stream().mapToInt(Integer::intValue).toArray());

@@ -53,10 +53,15 @@ public final class RolePrivileges {
         return role.isSuperuser() || roles().contains(other);
     }
 
-    /// Returns whether the role may SET ROLE to the other one, which needs membership but not
-    /// INHERIT.
-    public boolean canSetRole(int other) {
+    /// Returns whether the role is a direct or indirect member of the other one, with any options.
+    public boolean isMemberOf(int other) {
         return role.isSuperuser() || RoleGraph.of(catalog).isMember(role.oid(), other);
+    }
+
+    /// Returns whether the role may SET ROLE to the other one, which needs memberships with the
+    /// option SET, but not INHERIT.
+    public boolean canSetRole(int other) {
+        return role.isSuperuser() || RoleGraph.of(catalog).canSetRole(role.oid(), other);
     }
 
     /// Returns whether the role may grant membership in the other role.
@@ -93,6 +98,10 @@ public final class RolePrivileges {
             return true;
         }
         boolean isOwner = roles().contains(target.owner);
+        if (privilege == AclPrivilege.MAINTAIN
+                && (isOwner || (!withOption && roles().contains(BuiltInObjects.MAINTAINERS)))) {
+            return true;
+        }
         for (var grant : grants(target)) {
             boolean isMine = grant.grantee() == 0 || roles().contains(grant.grantee());
             var letters = withOption ? grant.options() : grant.privileges();
@@ -104,6 +113,12 @@ public final class RolePrivileges {
             }
         }
         return false;
+    }
+
+    /// Returns whether the role may run VACUUM, ANALYZE, REINDEX, CLUSTER and REFRESH on a
+    /// relation.
+    public boolean mayMaintain(Relation relation) {
+        return has(table(relation, 0), AclPrivilege.MAINTAIN, false);
     }
 
     /// Returns whether `pg_read_all_data` or `pg_write_all_data` gives the privilege. They do not
@@ -152,7 +167,7 @@ public final class RolePrivileges {
 
     /// Returns whether the role has any privilege on the object or, for a column, on its table.
     public boolean hasAny(Target target) {
-        return Privileges.all(target.kind)
+        return Privileges.grantable(target.kind)
                 .chars()
                 .anyMatch(letter ->
                         has(target, AclPrivilege.of((char) letter), false)

@@ -52,11 +52,19 @@ public sealed interface RoleStmt extends Statement {
     /// `privName` is null for ALL (columns).
     record AccessPriv(@Nullable String privName, List<String> cols) {}
 
+    /// The options of a role membership; null for one that the statement does not name. REVOKE …
+    /// OPTION FOR names an option as false.
+    record MembershipOptions(
+            @Nullable Boolean admin, @Nullable Boolean inherit, @Nullable Boolean set) {
+        public static final MembershipOptions NONE = new MembershipOptions(null, null, null);
+        public static final MembershipOptions ADMIN = new MembershipOptions(true, null, null);
+    }
+
     record GrantRoleStmt(
             List<AccessPriv> grantedRoles,
             List<RoleSpec> granteeRoles,
             boolean isGrant,
-            boolean adminOpt,
+            MembershipOptions options,
             @Nullable RoleSpec grantor,
             DropBehavior behavior)
             implements RoleStmt {}

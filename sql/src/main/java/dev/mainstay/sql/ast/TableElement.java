@@ -19,6 +19,7 @@ public sealed interface TableElement {
     record ColumnDef(
             String colname,
             @Nullable TypeName typeName,
+            @Nullable String storage,
             @Nullable String compression,
             @Nullable Expression rawDefault,
             @Nullable CollateClause collClause,
@@ -44,7 +45,7 @@ public sealed interface TableElement {
     /// `attributes` of the constraint before them.
     ///
     /// @param rawExpr the expression of DEFAULT, CHECK or GENERATED
-    /// @param keys the columns of UNIQUE or PRIMARY KEY; empty in a column constraint
+    /// @param keys the columns of UNIQUE, PRIMARY KEY or NOT NULL; empty in a column constraint
     /// @param options the storage parameters, or the options of an identity column's sequence
     /// @param indexname the index of USING INDEX
     /// @param fk set for FOREIGN

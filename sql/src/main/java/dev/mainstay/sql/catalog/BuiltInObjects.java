@@ -32,6 +32,23 @@ public final class BuiltInObjects {
 
     public static final int DATABASE_OWNER = 6171;
 
+    /// The roles `pg_maintain` and `pg_create_subscription`.
+    public static final int MAINTAINERS = 6337;
+
+    public static final int SUBSCRIBERS = 6304;
+
+    /// The predefined roles of PostgreSQL 16 to 18, which builds up to 0.3 lack.
+    private static final Map<Integer, String> NEWER_ROLES =
+            Map.of(
+                    MAINTAINERS,
+                    "pg_maintain",
+                    SUBSCRIBERS,
+                    "pg_create_subscription",
+                    4550,
+                    "pg_use_reserved_connections",
+                    6392,
+                    "pg_signal_autovacuum_worker");
+
     /// The oids of system catalogs. Comments, grants and dependencies use them to name the kind of
     /// an object.
     public static final int CLASS_RELATION = 1259;
@@ -69,6 +86,10 @@ public final class BuiltInObjects {
     /// Returns whether a schema cannot be changed, which holds for all built-in ones but `public`.
     public static boolean isFixed(int namespace) {
         return namespace != PUBLIC && CatalogKeys.isBuiltIn(namespace);
+    }
+
+    public static boolean isNewerRole(int oid) {
+        return NEWER_ROLES.containsKey(oid);
     }
 
     static Map<Key, CatalogObject> all() {
@@ -133,6 +154,7 @@ public final class BuiltInObjects {
         list.add(group(4571, "pg_execute_server_program"));
         list.add(group(4200, "pg_signal_backend"));
         list.add(group(4544, "pg_checkpoint"));
+        NEWER_ROLES.forEach((oid, name) -> list.add(group(oid, name)));
         for (int role : new int[] {3374, 3375, 3377}) {
             list.add(new RoleMembership(role, 3373, SUPERUSER, false));
         }

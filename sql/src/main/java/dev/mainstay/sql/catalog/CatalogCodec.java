@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.type.EnumValue;
@@ -9,6 +10,7 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,13 @@ public final class CatalogCodec {
                             .letter(g.letter())
                             .list(g.list(), CatalogCodec::grant);
             case RoleMembership m ->
-                    to.number(m.role()).number(m.member()).number(m.grantor()).flag(m.isAdmin());
+                    to.number(m.role())
+                            .number(m.member())
+                            .number(m.grantor())
+                            .flag(m.isAdmin())
+                            .since(Feature.NEWER_PRIVILEGES)
+                            .optional(m.inherit(), CatalogFieldWriter::flag)
+                            .flag(!m.canSet());
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
             case TableStatistics s ->
                     to.number(s.relation())
@@ -157,7 +165,13 @@ public final class CatalogCodec {
                             DefaultGrants.kindOf(from.letter()),
                             from.list(CatalogCodec::grant));
             case CatalogPrefix.ROLE_MEMBERSHIP ->
-                    new RoleMembership(from.number(), from.number(), from.number(), from.flag());
+                    new RoleMembership(
+                            from.number(),
+                            from.number(),
+                            from.number(),
+                            from.flag(),
+                            from.optional(CatalogFieldReader::flag),
+                            !from.flag());
             case CatalogPrefix.ROLE_SETTINGS ->
                     new RoleSettings(from.number(), from.number(), from.texts());
             case CatalogPrefix.STATISTICS -> tableStatistics(from, false);
@@ -194,6 +208,11 @@ public final class CatalogCodec {
             values.keySet()
                     .forEach(name -> to.uses(Feature.CONNECTION_LIMITS, name.startsWith(limit)));
         }
+        values.keySet()
+                .forEach(name ->
+                        to.uses(
+                                Feature.TRANSACTION_TIMEOUT,
+                                name.toLowerCase(Locale.ROOT).startsWith("transaction_timeout")));
         return to.texts(values);
     }
 
@@ -239,6 +258,7 @@ public final class CatalogCodec {
     private static void grant(CatalogFieldWriter to, Grants.Grant grant) {
         to.number(grant.grantee())
                 .number(grant.grantor())
+                .uses(Feature.NEWER_PRIVILEGES, AclPrivilege.MAINTAIN.isIn(grant.privileges()))
                 .text(grant.privileges())
                 .text(grant.options());
     }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Collator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,5 +49,17 @@ public final class LibcLocales {
                         Collator.Kind.LIBC,
                         NAME.matcher(name).replaceFirst("$1-$2") + OPTIONS,
                         true);
+    }
+
+    /// Returns the locale that sorts and converts case as one of PostgreSQL's provider `builtin`.
+    public static String ofBuiltinProvider(String locale) {
+        return switch (locale) {
+            case "C" -> locale;
+            case "C.UTF-8", "C.UTF8" -> "C.UTF-8";
+            case "PG_UNICODE_FAST" -> throw SqlException.unsupported("the locale " + locale);
+            default ->
+                    throw SqlErrors.wrongObjectType(
+                            "invalid locale name \"" + locale + "\" for builtin provider");
+        };
     }
 }

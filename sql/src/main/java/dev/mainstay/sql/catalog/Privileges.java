@@ -9,9 +9,23 @@ import java.util.List;
 /// PostgreSQL's letters for privileges, and which of them each kind of object has.
 public final class Privileges {
 
+    public static final String MAINTAIN = "m";
+
     private Privileges() {}
 
-    /// Returns the letters of all privileges that a kind of object has.
+    /// Returns the letters of all privileges that can be granted on a kind of object.
+    public static String grantable(AclKind kind) {
+        return kind == AclKind.RELATION ? all(kind) + MAINTAIN : all(kind);
+    }
+
+    /// Returns whether the letters are those of GRANT ALL on a table. The catalogs show such a
+    /// grant as PostgreSQL 15 does, without MAINTAIN.
+    public static boolean hidesMaintain(String letters) {
+        return letters.equals(grantable(AclKind.RELATION));
+    }
+
+    /// Returns the letters of the privileges that a kind of object has in PostgreSQL 15, which are
+    /// those in the owner's default grant. An owner needs no grant of MAINTAIN.
     public static String all(AclKind kind) {
         return switch (kind) {
             case COLUMN -> "arwx";

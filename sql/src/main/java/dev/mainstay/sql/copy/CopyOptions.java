@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The options of a COPY statement.
 ///
 /// @param nullText the text that stands for NULL
+/// @param defaultText the text that stands for a column's default; null for none
+/// @param tolerance null if the first bad value ends the COPY
 /// @param quote,escape only for CSV
 /// @param forceQuote column names; null for none, empty for all
 public record CopyOptions(
@@ -22,6 +24,8 @@ public record CopyOptions(
         Header header,
         char delimiter,
         String nullText,
+        @Nullable String defaultText,
+        @Nullable Tolerance tolerance,
         char quote,
         char escape,
         @Nullable List<String> forceQuote,
@@ -42,6 +46,15 @@ public record CopyOptions(
         MATCH
     }
 
+    public enum Verbosity {
+        SILENT,
+        DEFAULT,
+        VERBOSE
+    }
+
+    /// ON_ERROR ignore, with REJECT_LIMIT and LOG_VERBOSITY.
+    public record Tolerance(long limit, Verbosity verbosity) {}
+
     /// Parses and validates the options as PostgreSQL does. `client` is the default encoding.
     public static CopyOptions of(List<DefElem> options, boolean isFrom, Charset client) {
         return new OptionReader(options, isFrom).read(client);
@@ -49,6 +62,11 @@ public record CopyOptions(
 
     public boolean isCsv() {
         return format == Format.CSV;
+    }
+
+    /// Returns whether the reader may skip rows, or ask for defaults.
+    public boolean decidesByRow() {
+        return defaultText != null || tolerance != null;
     }
 
     public boolean isBinary() {
@@ -75,6 +93,10 @@ public record CopyOptions(
                             "force_quote",
                             "force_not_null",
                             "force_null",
+                            "default",
+                            "on_error",
+                            "reject_limit",
+                            "log_verbosity",
                             "encoding" -> {}
                     default ->
                             throw SqlErrors.syntax(
@@ -99,6 +121,8 @@ public record CopyOptions(
                             header(),
                             delimiter(isCsv),
                             text("null", isCsv ? "" : "\\N"),
+                            byName.containsKey("default") ? text("default", "") : null,
+                            tolerance(format),
                             letter("quote", isCsv, '"'),
                             letter("escape", isCsv, letter("quote", isCsv, '"')),
                             names("force_quote"),
@@ -107,6 +131,7 @@ public record CopyOptions(
                             charset(client));
             if (format != Format.BINARY) {
                 check(options);
+                checkDefault(options);
             }
             return options;
         }
@@ -131,8 +156,87 @@ public record CopyOptions(
             if (byName.containsKey("null")) {
                 throw SqlErrors.syntax("cannot specify NULL in BINARY mode");
             }
+            if (byName.containsKey("default")) {
+                throw SqlErrors.syntax("cannot specify DEFAULT in BINARY mode");
+            }
             if (header() != Header.NONE) {
                 throw SqlErrors.notSupported("cannot specify HEADER in BINARY mode");
+            }
+        }
+
+        private @Nullable Tolerance tolerance(Format format) {
+            var verbosity = choice("log_verbosity", List.of("default", "silent", "verbose"));
+            if (!isFrom && byName.containsKey("on_error")) {
+                throw SqlErrors.invalidParameter("COPY ON_ERROR cannot be used with COPY TO");
+            }
+            if (choice("on_error", List.of("stop", "ignore")).equals("stop")) {
+                if (byName.containsKey("reject_limit")) {
+                    throw SqlErrors.invalidParameter(
+                            "COPY REJECT_LIMIT requires ON_ERROR to be set to IGNORE");
+                }
+                return null;
+            }
+            if (format == Format.BINARY) {
+                throw SqlErrors.syntax("only ON_ERROR STOP is allowed in BINARY mode");
+            }
+            return new Tolerance(
+                    rejectLimit(), Verbosity.valueOf(verbosity.toUpperCase(Locale.ROOT)));
+        }
+
+        /// Returns an option's value in lower case. The first choice is the default.
+        private String choice(String name, List<String> choices) {
+            var option = byName.get(name);
+            if (option == null) {
+                return choices.getFirst();
+            }
+            var text = text(name, "");
+            if (!choices.contains(text.toLowerCase(Locale.ROOT))) {
+                throw SqlErrors.invalidParameter(
+                                "COPY %s \"%s\" not recognized"
+                                        .formatted(name.toUpperCase(Locale.ROOT), text))
+                        .at(option.location() + 1);
+            }
+            return text.toLowerCase(Locale.ROOT);
+        }
+
+        private long rejectLimit() {
+            if (!byName.containsKey("reject_limit")) {
+                return Long.MAX_VALUE;
+            }
+            long limit;
+            try {
+                limit = Long.parseLong(text("reject_limit", "").strip());
+            } catch (NumberFormatException _) {
+                throw SqlErrors.syntax("reject_limit requires a numeric value");
+            }
+            if (limit <= 0) {
+                throw SqlErrors.invalidParameter(
+                        "REJECT_LIMIT (" + limit + ") must be greater than zero");
+            }
+            return limit;
+        }
+
+        private void checkDefault(CopyOptions options) {
+            var text = options.defaultText;
+            if (text == null) {
+                return;
+            }
+            if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
+                throw SqlErrors.invalidParameter(
+                        "COPY default representation cannot use newline or carriage return");
+            }
+            String refusal = null;
+            if (!isFrom) {
+                refusal = "COPY DEFAULT cannot be used with COPY TO";
+            } else if (text.indexOf(options.delimiter) >= 0) {
+                refusal = "COPY delimiter character must not appear in the DEFAULT specification";
+            } else if (options.isCsv() && text.indexOf(options.quote) >= 0) {
+                refusal = "CSV quote character must not appear in the DEFAULT specification";
+            } else if (text.equals(options.nullText)) {
+                refusal = "NULL specification and DEFAULT specification cannot be the same";
+            }
+            if (refusal != null) {
+                throw SqlErrors.notSupported(refusal);
             }
         }
 

@@ -28,6 +28,9 @@ public final class CopyReader implements Rows {
     private final FieldReader fields;
     private final @Nullable BinaryReader binary;
 
+    private final @Nullable SkippedRows skipped;
+    private DomainCheck domains = (_, _) -> {};
+
     private boolean hasBegun;
 
     /// The column and the value that are being parsed, for error messages.
@@ -53,6 +56,30 @@ public final class CopyReader implements Rows {
                         isConverted ? new Utf8Source(source, options.charset()) : source, options);
         this.fields = new FieldReader(options, charset);
         this.binary = options.isBinary() ? new BinaryReader(source) : null;
+        var tolerance = options.tolerance();
+        skipped =
+                tolerance == null ? null : new SkippedRows(tolerance, formats.names()::sendNotice);
+    }
+
+    /// Has ON_ERROR ignore skip the rows with a value that its column's domain refuses.
+    public void setDomainCheck(DomainCheck check) {
+        domains = check;
+    }
+
+    public boolean hasDefaultMarker() {
+        return options.defaultText() != null;
+    }
+
+    /// Returns whether a field of the last row, which is null, asks for its column's default.
+    public boolean isDefault(int field) {
+        return fields.isDefault(field);
+    }
+
+    /// Tells the client how many rows were skipped.
+    public void finish() {
+        if (skipped != null) {
+            skipped.report();
+        }
     }
 
     @Override
@@ -73,9 +100,16 @@ public final class CopyReader implements Rows {
                 checkHeader();
             }
         }
-        if (!lines.next()) {
-            return null;
+        while (lines.next()) {
+            if (readRow()) {
+                return row;
+            }
         }
+        return null;
+    }
+
+    /// Parses the current line. Returns false if the row is skipped.
+    private boolean readRow() {
         var texts = readFields();
         if (texts.size() > columns.size() && !isEmptyLine(texts)) {
             throw LineReader.bad("extra data after last expected column");
@@ -84,9 +118,40 @@ public final class CopyReader implements Rows {
             if (i >= texts.size()) {
                 throw LineReader.bad("missing data for column \"" + columns.get(i).name() + "\"");
             }
-            row[i] = read(columns.get(i), texts.set(i, null));
+            var text = texts.set(i, null);
+            if (fields.isDefault(i)) {
+                row[i] = null;
+            } else if (skipped == null) {
+                row[i] = read(columns.get(i), text);
+            } else if (!tryRead(i, text, skipped)) {
+                return false;
+            }
         }
-        return row;
+        return true;
+    }
+
+    private boolean tryRead(int field, @Nullable String text, SkippedRows counter) {
+        boolean isParsed = false;
+        try {
+            row[field] = read(columns.get(field), text);
+            isParsed = true;
+            domains.check(field, row);
+            return true;
+        } catch (SqlException e) {
+            // An error in the expression of a domain's constraint is no verdict on the value.
+            boolean isRefusal =
+                    isParsed
+                            ? e.state() == SqlState.CHECK_VIOLATION
+                                    || e.state() == SqlState.NOT_NULL_VIOLATION
+                            : SkippedRows.isOfValue(e);
+            if (!isRefusal) {
+                throw e;
+            }
+            counter.add(lines.number(), columns.get(field).name(), text == null ? null : cut(text));
+            column = null;
+            value = null;
+            return false;
+        }
     }
 
     private List<@Nullable String> readFields() {

@@ -9,6 +9,8 @@ import dev.mainstay.sql.memory.CheckedText;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +28,24 @@ final class FieldReader {
 
     private int length;
 
+    private final byte[] nullText;
+    private final byte @Nullable [] defaultText;
+
+    /// The fields of the line that hold the marker of the option DEFAULT.
+    private final BitSet defaults = new BitSet();
+
     FieldReader(CopyOptions options, Charset charset) {
         this.options = options;
         this.charset = charset;
+        nullText = options.nullText().getBytes(charset);
+        defaultText =
+                options.defaultText() == null ? null : options.defaultText().getBytes(charset);
     }
 
     /// Returns the fields of a line. The list is valid until the next call.
     List<@Nullable String> read(byte[] line, int from, int to) {
         fields.clear();
+        defaults.clear();
         if (options.isCsv()) {
             readCsv(line, from, to);
         } else {
@@ -63,7 +75,7 @@ final class FieldReader {
                 i++;
             } else if (i == to || line[i] == options.delimiter()) {
                 int end = Math.min(i, to);
-                if (isNull(line, start, end)) {
+                if (takeMarker(line, start, end)) {
                     fields.add(null);
                 } else {
                     fields.add(isPlain ? text(line, start, end) : unescape(line, start, end));
@@ -74,17 +86,24 @@ final class FieldReader {
         }
     }
 
-    private boolean isNull(byte[] line, int from, int to) {
-        var text = options.nullText();
-        if (to - from != text.length()) {
-            return false;
+    /// Returns whether the next field is the marker of NULL or of DEFAULT, and notes the latter.
+    private boolean takeMarker(byte[] line, int from, int to) {
+        if (defaultText != null && matches(defaultText, line, from, to)) {
+            defaults.set(fields.size());
+            return true;
         }
-        for (int i = 0; i < text.length(); i++) {
-            if (line[from + i] != text.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
+        return matches(nullText, line, from, to);
+    }
+
+    private static boolean matches(byte[] marker, byte[] line, int from, int to) {
+        return to - from == marker.length
+                && Arrays.equals(marker, 0, marker.length, line, from, to);
+    }
+
+    /// Returns whether a field of the last line, which reads as null, asks for its column's
+    /// default.
+    boolean isDefault(int field) {
+        return defaults.get(field);
     }
 
     private String unescape(byte[] line, int from, int to) {
@@ -141,7 +160,7 @@ final class FieldReader {
                     add(line[i++]);
                 }
             }
-            boolean isNull = !wasQuoted && isNull(scratch, 0, length);
+            boolean isNull = !wasQuoted && takeMarker(scratch, 0, length);
             fields.add(isNull ? null : text(scratch, 0, length));
             if (i >= to) {
                 return;

@@ -207,7 +207,11 @@ public final class DdlStatement {
     }
 
     public int role(String name) {
-        return view().requireRole(name).oid();
+        int oid = view().requireRole(name).oid();
+        if (BuiltInObjects.isNewerRole(oid)) {
+            context.transactions().store().require(Feature.NEWER_PRIVILEGES);
+        }
+        return oid;
     }
 
     public int role(RoleSpec spec) {

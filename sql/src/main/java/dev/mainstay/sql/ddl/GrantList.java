@@ -55,8 +55,20 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return new Grant(
                 grant.grantee(),
                 grant.grantor(),
-                Privileges.without(grant.privileges(), privileges),
-                Privileges.without(grant.options(), privileges + options));
+                less(grant.privileges(), privileges),
+                less(grant.options(), privileges + options));
+    }
+
+    /// A MAINTAIN that the catalogs hide ends with the first REVOKE, so that a role which was
+    /// reduced to reading cannot lock the table.
+    private static String less(String held, String revoked) {
+        boolean endsMaintain = !revoked.isEmpty() && Privileges.hidesMaintain(held);
+        return Privileges.without(held, endsMaintain ? revoked + Privileges.MAINTAIN : revoked);
+    }
+
+    /// Keeps the owner's own grant equal to the default one, which lacks MAINTAIN.
+    public GrantList withoutMaintainOfOwner() {
+        return without(new Grant(owner, owner, Privileges.MAINTAIN, ""));
     }
 
     private GrantList changed(UnaryOperator<Grant> change) {

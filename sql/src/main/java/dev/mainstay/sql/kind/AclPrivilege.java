@@ -17,7 +17,8 @@ public enum AclPrivilege implements LetterCode {
     TEMPORARY('T'),
     CONNECT('c'),
     SET('s'),
-    ALTER_SYSTEM('A');
+    ALTER_SYSTEM('A'),
+    MAINTAIN('m');
 
     private final char letter;
 

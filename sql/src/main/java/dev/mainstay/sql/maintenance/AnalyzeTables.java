@@ -233,7 +233,7 @@ public final class AnalyzeTables {
     }
 
     private boolean isOwn(Relation relation, String what) {
-        if (upkeep.owns(relation.owner())
+        if (upkeep.mayMaintain(relation)
                 || upkeep.owns(work.env().catalog().currentDatabase().owner())) {
             return true;
         }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
@@ -33,8 +34,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Executes REINDEX and CLUSTER: finds the tables, and checks that they belong to the user. As in
-/// PostgreSQL, a statement that may concern several tables gives each a transaction of its own.
+/// Executes REINDEX and CLUSTER: finds the tables, and checks that the user may maintain them. As
+/// in PostgreSQL, a statement that may concern several tables gives each a transaction of its own.
 public final class ReindexAndCluster {
 
     private final Env env;
@@ -52,6 +53,10 @@ public final class ReindexAndCluster {
 
     boolean owns(int owner) {
         return privileges != null && privileges.hasPrivilegesOf(owner);
+    }
+
+    boolean mayMaintain(Relation table) {
+        return privileges != null && privileges.mayMaintain(table);
     }
 
     /// Locks tables and returns those that could be locked. A single table stays locked until the
@@ -204,7 +209,7 @@ public final class ReindexAndCluster {
             env.session().backend().checkOutsideBlock("CLUSTER");
             for (var table : indexed(0)) {
                 var index = table.index(table.flags().clusteredIndex());
-                if (index != null && owns(table.owner())) {
+                if (index != null && mayMaintain(table)) {
                     phases.run(() -> DdlExecutor.compact(table.oid(), index.name(), ddl.get()));
                 }
             }
@@ -216,7 +221,7 @@ public final class ReindexAndCluster {
             env.session().backend().checkOutsideBlock("CLUSTER");
             for (var leaf : InheritanceTree.leaves(catalog, table)) {
                 var part = leaf.index(InheritanceTree.ownPart(catalog, leaf, index.oid()));
-                if (part != null && owns(leaf.owner())) {
+                if (part != null && mayMaintain(leaf)) {
                     phases.run(() -> DdlExecutor.compact(leaf.oid(), part.name(), ddl.get()));
                 }
             }
@@ -256,7 +261,7 @@ public final class ReindexAndCluster {
                                 .formatted(name, table.name()));
     }
 
-    /// Resolves a table, or the table of an index, and checks that the user owns it.
+    /// Resolves a table, or the table of an index, and checks that the user may maintain it.
     private Relation check(RangeVar name, boolean isIndex) {
         var schema = QualifiedName.of(name, catalog).schema();
         var namespace = schema == null ? null : catalog.namespace(schema);
@@ -270,7 +275,9 @@ public final class ReindexAndCluster {
             var found = isIndex ? ofIndex : table;
             if (found != null
                     && (found.kind().isTable() || found.kind() == RelationKind.MATERIALIZED_VIEW)) {
-                checkOwner(found.owner(), (isIndex ? "index " : "table ") + name.relname());
+                if (!mayMaintain(found)) {
+                    throw notOwner((isIndex ? "index " : "table ") + name.relname());
+                }
                 return found;
             }
             if (table != null || ofIndex != null) {
@@ -282,8 +289,12 @@ public final class ReindexAndCluster {
     }
 
     private void checkOwner(int owner, String what) {
-        if (!owns(owner)) {
-            throw SqlErrors.denied("must be owner of " + what);
+        if (!owns(owner) && !owns(BuiltInObjects.MAINTAINERS)) {
+            throw notOwner(what);
         }
+    }
+
+    private static SqlException notOwner(String what) {
+        return SqlErrors.denied("must be owner of " + what);
     }
 }

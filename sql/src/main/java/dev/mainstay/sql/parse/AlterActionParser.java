@@ -38,6 +38,7 @@ import dev.mainstay.sql.ast.AlterTableCmd.ValidateConstraint;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
+import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ReplicaIdentityKind;
@@ -111,7 +112,10 @@ final class AlterActionParser {
     private static AlterTableCmd add(Tokens t) {
         t.skip();
         if (ConstraintParser.isTableConstraint(t)) {
-            return new AddConstraint(ConstraintParser.ofTable(t));
+            var constraint = ConstraintParser.ofTable(t);
+            return constraint.contype() == ConstrType.NOTNULL
+                    ? new SetNotNull(constraint.keys().getFirst())
+                    : new AddConstraint(constraint);
         }
         t.accept(COLUMN);
         var ifNotExists = NameParser.ifNotExists(t);
@@ -209,7 +213,7 @@ final class AlterActionParser {
             }
             case STORAGE -> {
                 t.skip(2);
-                yield new SetStorage(name, NameParser.column(t));
+                yield new SetStorage(name, ColumnParser.storage(t));
             }
             case COMPRESSION -> {
                 t.skip(2);
@@ -234,7 +238,8 @@ final class AlterActionParser {
         var collation = DefinitionParser.collation(t);
         var using = t.accept(USING) ? ExpressionParser.any(t) : null;
         var column =
-                new ColumnDef(name, type, null, using, collation, List.of(), List.of(), location);
+                new ColumnDef(
+                        name, type, null, null, using, collation, List.of(), List.of(), location);
         return new AlterColumnType(name, column, DropBehavior.RESTRICT);
     }
 
@@ -360,7 +365,8 @@ final class AlterActionParser {
         var type = TypeNameParser.read(t);
         var collation = DefinitionParser.collation(t);
         var column =
-                new ColumnDef(name, type, null, null, collation, List.of(), List.of(), location);
+                new ColumnDef(
+                        name, type, null, null, null, collation, List.of(), List.of(), location);
         return new AlterColumnType(name, column, NameParser.behavior(t));
     }
 }

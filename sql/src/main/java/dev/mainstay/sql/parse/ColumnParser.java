@@ -23,14 +23,27 @@ final class ColumnParser {
         var location = t.location();
         var name = NameParser.column(t);
         var type = TypeNameParser.read(t);
+        var storage = t.accept(STORAGE) ? storage(t) : null;
         String compression = null;
         if (t.accept(COMPRESSION)) {
             compression = t.is(DEFAULT) ? t.take() : NameParser.column(t);
         }
         var foreign = t.is(OPTIONS) ? genericOptions(t) : List.<DefElem>of();
-        var rest = qualifiers(t);
+        var rest = qualifiers(t, name);
         return new ColumnDef(
-                name, type, compression, null, rest.collation, rest.constraints, foreign, location);
+                name,
+                type,
+                storage,
+                compression,
+                null,
+                rest.collation,
+                rest.constraints,
+                foreign,
+                location);
+    }
+
+    static String storage(Tokens t) {
+        return t.is(DEFAULT) ? t.take() : NameParser.column(t);
     }
 
     /// `name [WITH OPTIONS] constraints`, for a table of a composite type and for a partition.
@@ -40,9 +53,17 @@ final class ColumnParser {
         if (t.accept(WITH)) {
             t.expect(OPTIONS);
         }
-        var rest = qualifiers(t);
+        var rest = qualifiers(t, name);
         return new ColumnDef(
-                name, null, null, null, rest.collation, rest.constraints, List.of(), location);
+                name,
+                null,
+                null,
+                null,
+                null,
+                rest.collation,
+                rest.constraints,
+                List.of(),
+                location);
     }
 
     /// Parses `OPTIONS (name 'value', …)`. In ALTER, each option may begin with ADD, SET or DROP.
@@ -66,7 +87,8 @@ final class ColumnParser {
         return list;
     }
 
-    static Qualifiers qualifiers(Tokens t) {
+    /// @param column null for a domain
+    static Qualifiers qualifiers(Tokens t, @Nullable String column) {
         CollateClause collation = null;
         var constraints = new ArrayList<Constraint>();
         var attributes = new ConstraintAttributes();
@@ -77,7 +99,7 @@ final class ColumnParser {
                 }
                 collation = DefinitionParser.collation(t);
             } else if (!attributes.read(t, constraints)) {
-                var constraint = ConstraintParser.ofColumn(t);
+                var constraint = ConstraintParser.ofColumn(t, column);
                 if (constraint == null) {
                     return new Qualifiers(collation, constraints);
                 }

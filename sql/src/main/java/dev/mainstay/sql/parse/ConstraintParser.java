@@ -2,6 +2,7 @@ package dev.mainstay.sql.parse;
 
 import static dev.mainstay.sql.parse.Token.*;
 
+import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.TableElement.Attributes;
@@ -20,6 +21,7 @@ final class ConstraintParser {
     private record Allowed(String kind, boolean deferrable, boolean notValid, boolean noInherit) {}
 
     private static final Allowed OF_CHECK = new Allowed("CHECK", false, true, true);
+    private static final Allowed OF_NOT_NULL = new Allowed("NOT NULL", false, true, true);
     private static final Allowed OF_UNIQUE = new Allowed("UNIQUE", true, false, false);
     private static final Allowed OF_PRIMARY = new Allowed("PRIMARY KEY", true, false, false);
     private static final Allowed OF_EXCLUDE = new Allowed("EXCLUDE", true, false, false);
@@ -33,6 +35,7 @@ final class ConstraintParser {
     static boolean isTableConstraint(Tokens t) {
         return switch (t.peek()) {
             case CONSTRAINT, CHECK, UNIQUE, PRIMARY, FOREIGN -> true;
+            case NOT -> t.peek(1) == NULL;
             case EXCLUDE -> t.peek(1) == LPAREN || t.peek(1) == USING;
             default -> false;
         };
@@ -48,6 +51,11 @@ final class ConstraintParser {
             case CHECK -> {
                 var check = expression(t, ConstrType.CHECK, name, location);
                 yield check.withAttributes(attributes(t, OF_CHECK));
+            }
+            case NOT -> {
+                t.expect(NULL);
+                var column = NameParser.column(t);
+                yield notNull(name, column, attributes(t, OF_NOT_NULL), location);
             }
             case UNIQUE -> key(t, ConstrType.UNIQUE, name, location);
             case PRIMARY -> {
@@ -66,6 +74,23 @@ final class ConstraintParser {
                 throw t.syntaxError();
             }
         };
+    }
+
+    /// Returns `NOT NULL column`. A column's flag holds for all rows and all children, so with NOT
+    /// VALID or NO INHERIT the constraint is a CHECK. IS NOT NULL would test the fields of a row.
+    private static Constraint notNull(
+            @Nullable String name, String column, Attributes attributes, int location) {
+        if (attributes.equals(Attributes.NONE)) {
+            return plain(ConstrType.NOTNULL, name, null, location).withKeys(List.of(column));
+        }
+        var test =
+                new Expression.AExpr(
+                        Expression.AExprKind.DISTINCT,
+                        List.of("="),
+                        new Expression.ColumnRef(List.of(column), false, location),
+                        new Expression.AConst(new Constant.NullValue(), location),
+                        location);
+        return plain(ConstrType.CHECK, name, test, location).withAttributes(attributes);
     }
 
     private static Constraint plain(
@@ -304,14 +329,18 @@ final class ConstraintParser {
     }
 
     /// Parses the next column constraint. Returns null if none follows.
-    static @Nullable Constraint ofColumn(Tokens t) {
+    ///
+    /// @param column null for a domain
+    static @Nullable Constraint ofColumn(Tokens t, @Nullable String column) {
         var location = t.location();
         var name = DefinitionParser.name(t, CONSTRAINT);
         return switch (t.peek()) {
             case NOT -> {
                 t.skip();
                 t.expect(NULL);
-                yield plain(ConstrType.NOTNULL, name, null, location);
+                yield column != null && t.accept(NO, INHERIT)
+                        ? notNull(name, column, new Attributes(false, false, true, false), location)
+                        : plain(ConstrType.NOTNULL, name, null, location);
             }
             case NULL -> {
                 t.skip();

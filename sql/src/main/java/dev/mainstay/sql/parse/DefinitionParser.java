@@ -149,7 +149,8 @@ final class DefinitionParser {
         var location = t.location();
         var name = NameParser.column(t);
         var type = TypeNameParser.read(t);
-        return new ColumnDef(name, type, null, null, collation(t), List.of(), List.of(), location);
+        return new ColumnDef(
+                name, type, null, null, null, collation(t), List.of(), List.of(), location);
     }
 
     /// Parses an optional COLLATE clause.

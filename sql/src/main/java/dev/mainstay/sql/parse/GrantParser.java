@@ -12,6 +12,7 @@ import dev.mainstay.sql.ast.RoleStmt.AlterDefaultPrivilegesStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantRoleStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantTargetType;
+import dev.mainstay.sql.ast.RoleStmt.MembershipOptions;
 import dev.mainstay.sql.ast.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,15 +31,15 @@ final class GrantParser {
         if (!t.is(ON)) {
             t.expect(TO);
             var grantees = NameParser.roles(t);
-            var hasOption = withOption(t, ADMIN);
+            var options = membershipOptions(t);
             return new GrantRoleStmt(
-                    privileges, grantees, true, hasOption, grantor(t), DropBehavior.RESTRICT);
+                    privileges, grantees, true, options, grantor(t), DropBehavior.RESTRICT);
         }
         t.skip();
         var target = target(t);
         t.expect(TO);
         var grantees = grantees(t);
-        var hasOption = withOption(t, GRANT);
+        var hasOption = withGrantOption(t);
         return statement(
                 true, target, privileges, grantees, hasOption, grantor(t), DropBehavior.RESTRICT);
     }
@@ -65,21 +66,24 @@ final class GrantParser {
 
     static Statement revoke(Tokens t) {
         t.expect(REVOKE);
-        var isOption = (t.is(GRANT) || t.is(ADMIN)) && t.peek(1) == OPTION;
-        var isAdmin = isOption && t.is(ADMIN);
-        if (isOption) {
+        var isOption = t.peek(1) == OPTION;
+        var options = MembershipOptions.NONE;
+        if (isOption && !t.is(GRANT)) {
+            options = with(options, t.location(), NameParser.label(t), false);
+            t.expect(OPTION, FOR);
+        } else if (isOption) {
             t.skip(2);
             t.expect(FOR);
         }
         var privileges = privileges(t);
-        if (!t.is(ON) || isAdmin) {
+        if (!options.equals(MembershipOptions.NONE) || (!t.is(ON) && !isOption)) {
             t.expect(FROM);
             var roles = NameParser.roles(t);
             var grantor = grantor(t);
             return new GrantRoleStmt(
-                    privileges, roles, false, isOption, grantor, NameParser.behavior(t));
+                    privileges, roles, false, options, grantor, NameParser.behavior(t));
         }
-        t.skip();
+        t.expect(ON);
         var target = target(t);
         t.expect(FROM);
         var grantees = grantees(t);
@@ -99,11 +103,38 @@ final class GrantParser {
         return list;
     }
 
-    private static boolean withOption(Tokens t, Token word) {
+    /// Parses `WITH name {OPTION | TRUE | FALSE}, …`.
+    private static MembershipOptions membershipOptions(Tokens t) {
+        var options = MembershipOptions.NONE;
+        if (t.accept(WITH)) {
+            do {
+                var location = t.location();
+                var name = NameParser.label(t);
+                boolean isOn = !t.accept(FALSE);
+                if (isOn && !t.accept(TRUE)) {
+                    t.expect(OPTION);
+                }
+                options = with(options, location, name, isOn);
+            } while (t.accept(COMMA));
+        }
+        return options;
+    }
+
+    private static MembershipOptions with(
+            MembershipOptions old, int location, String name, boolean isOn) {
+        return switch (name) {
+            case "admin" -> new MembershipOptions(isOn, old.inherit(), old.set());
+            case "inherit" -> new MembershipOptions(old.admin(), isOn, old.set());
+            case "set" -> new MembershipOptions(old.admin(), old.inherit(), isOn);
+            default -> throw Tokens.error("unrecognized role option \"" + name + "\"", location);
+        };
+    }
+
+    private static boolean withGrantOption(Tokens t) {
         if (!t.accept(WITH)) {
             return false;
         }
-        t.expect(word, OPTION);
+        t.expect(GRANT, OPTION);
         return true;
     }
 
@@ -227,17 +258,18 @@ final class GrantParser {
                 switch (t.peek()) {
                     case TYPES -> ObjectType.TYPE;
                     case SCHEMAS -> ObjectType.SCHEMA;
+                    case LARGE -> ObjectType.LARGEOBJECT;
                     default -> null;
                 };
         if (kind == null) {
             kind = plural(t);
         } else {
-            t.skip();
+            t.skip(kind == ObjectType.LARGEOBJECT ? 2 : 1);
         }
         var target = new Target(GrantTargetType.DEFAULTS, kind, List.of());
         t.expect(isGrant ? TO : FROM);
         var grantees = grantees(t);
-        isOption |= isGrant && withOption(t, GRANT);
+        isOption |= isGrant && withGrantOption(t);
         return statement(
                 isGrant, target, privileges, grantees, isOption, null, NameParser.behavior(t));
     }

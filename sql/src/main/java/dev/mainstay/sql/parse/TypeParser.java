@@ -141,7 +141,7 @@ final class TypeParser {
         var name = NameParser.any(t);
         t.accept(AS);
         var type = TypeNameParser.read(t);
-        var rest = ColumnParser.qualifiers(t);
+        var rest = ColumnParser.qualifiers(t, null);
         return new CreateDomainStmt(name, type, rest.collation(), rest.constraints());
     }
 
@@ -183,6 +183,11 @@ final class TypeParser {
             }
             case ADD -> {
                 t.skip();
+                if (t.is(NOT) || (t.is(CONSTRAINT) && t.peek(2) == NOT)) {
+                    var _ = DefinitionParser.name(t, CONSTRAINT);
+                    t.expect(NOT, NULL);
+                    return domain(AlterDomainAction.SET_NOT_NULL, name, null, null, null);
+                }
                 return domain(ADD_CONSTRAINT, name, null, null, ConstraintParser.ofTable(t));
             }
             case VALIDATE -> {

@@ -159,6 +159,10 @@ public final class InterruptScope implements HeapUser.Owner {
     }
 
     public @Nullable SqlException eviction() {
+        var timeout = context.block.timeout.error();
+        if (timeout != null) {
+            return timeout;
+        }
         if (hasOverdueSnapshot) {
             return new SqlException(
                     SqlState.SNAPSHOT_TOO_OLD,

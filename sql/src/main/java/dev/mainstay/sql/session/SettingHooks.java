@@ -107,6 +107,12 @@ public final class SettingHooks implements SessionSettings.Session {
                 context.commitWait.checkDurable(value);
                 return value;
             }
+            case "transaction_timeout" -> {
+                if (context.block.state() != TransactionBlock.State.IDLE) {
+                    context.block.timeout.follow(Long.parseLong(value));
+                }
+                return value;
+            }
             case AsOfSetting.NAME -> {
                 context.asOf.accept(value);
                 return value;

@@ -57,6 +57,7 @@ public final class TransactionBlock {
     private long lockTimeoutMillis;
 
     private final ReadMode readMode;
+    final TransactionTimeout timeout;
 
     TransactionBlock(SessionContext context) {
         this.context = context;
@@ -64,6 +65,7 @@ public final class TransactionBlock {
         settings = context.settings;
         modes = context.modes;
         readMode = new ReadMode(settings, context.node);
+        timeout = new TransactionTimeout(context);
     }
 
     public State state() {
@@ -87,6 +89,9 @@ public final class TransactionBlock {
             startMicros = nowMicros;
             context.commits.async.beginTransaction();
             state = State.IMPLICIT;
+        }
+        if (state != State.FAILED) {
+            timeout.follow(settings.limits().transactionTimeoutMillis());
         }
     }
 
@@ -117,10 +122,10 @@ public final class TransactionBlock {
     Transaction beginStatement(ReadProof proof) {
         var current = transaction();
         context.sessionLocks.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
-        long timeout = settings.limits().lockTimeoutMillis();
-        if (timeout != lockTimeoutMillis) {
-            lockTimeoutMillis = timeout;
-            current.locks().setTimeoutMillis(timeout);
+        long millis = settings.limits().lockTimeoutMillis();
+        if (millis != lockTimeoutMillis) {
+            lockTimeoutMillis = millis;
+            current.locks().setTimeoutMillis(millis);
         }
         var recency = recency();
         current.setRecency(recency);
@@ -227,6 +232,7 @@ public final class TransactionBlock {
 
     /// @param asyncAuthor null for a synchronous commit
     void commit(SessionAsyncCommits.@Nullable Author asyncAuthor) {
+        timeout.stopForCommit();
         var current = context.commits.attempt() == null ? transaction : transaction();
         try {
             if (current != null) {
@@ -256,6 +262,7 @@ public final class TransactionBlock {
     }
 
     private void forget() {
+        timeout.stop();
         context.commits.setIdempotencyKey("");
         transaction = null;
         savepoints.clear();
@@ -266,6 +273,9 @@ public final class TransactionBlock {
     /// savepoint.
     void fail() {
         state = State.FAILED;
+        if (savepoints.isEmpty()) {
+            timeout.stop();
+        }
         var current = transaction;
         if (current != null && savepoints.isEmpty()) {
             transaction = null;

@@ -21,8 +21,8 @@
 ///   [ListenState], [SessionLargeObjects], [SessionCursorPositions], [SessionSlots], [AlterNode].
 /// - Transactions: [TransactionBlock], [TransactionModes], [SessionCommits], [Savepoint],
 ///   [CommitWait], [LostCommitReport], [StatementAttempt], [AnnouncedSwaps].
-/// - Interrupts: [Cancellation], [InterruptScope], [SessionWatchdog], [SnapshotEviction],
-///   [LsnSamples].
+/// - Interrupts: [Cancellation], [InterruptScope], [TransactionTimeout], [SessionWatchdog],
+///   [SnapshotEviction], [LsnSamples].
 /// - Requests to other members: [MemberRows], [SessionSignals], [SubscriptionSignals],
 ///   [LoadedKeySignals], [OpenSnapshots].
 /// - What sessions record for monitoring: [SessionActivity], [StatementTimes], [DatabaseCounters],

@@ -377,6 +377,7 @@ public final class SessionSettings {
     /// @param texts like [#formats], but without the current time and without names
     public record Limits(
             long statementTimeoutMillis,
+            long transactionTimeoutMillis,
             long lockTimeoutMillis,
             long deadlockTimeoutMillis,
             long commitTimeoutMillis,
@@ -395,6 +396,7 @@ public final class SessionSettings {
             known =
                     new Limits(
                             number("statement_timeout"),
+                            number("transaction_timeout"),
                             number("lock_timeout"),
                             number("deadlock_timeout"),
                             number("ha.commit_timeout"),

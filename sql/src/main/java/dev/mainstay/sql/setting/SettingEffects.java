@@ -71,6 +71,7 @@ final class SettingEffects {
                     "transaction_deferrable",
                     "transaction_isolation",
                     "transaction_read_only",
+                    "transaction_timeout",
                     "wal_sender_timeout",
                     "work_mem");
 

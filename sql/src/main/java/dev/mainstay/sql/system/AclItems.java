@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RoleKeys;
 import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Oids;
@@ -25,7 +26,11 @@ public final class AclItems {
     public static String value(Grant grant, CatalogView catalog) {
         var keys = new RoleKeys(catalog);
         var grantee = grant.grantee() == 0 ? "" : keys.key(grant.grantee());
-        int rights = AclItem.rights(grant.privileges(), grant.options());
+        var hidden = Privileges.hidesMaintain(grant.privileges()) ? Privileges.MAINTAIN : "";
+        int rights =
+                AclItem.rights(
+                        Privileges.without(grant.privileges(), hidden),
+                        Privileges.without(grant.options(), hidden));
         return new AclItem(grantee, keys.key(grant.grantor()), rights).value();
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record AclItem(String grantee, String grantor, int rights) {
 
     /// All privilege letters, in display order.
-    public static final String LETTERS = "arwdDxtXUCTcsA";
+    public static final String LETTERS = "arwdDxtXUCTcsAm";
 
     private static final int OPTIONS_SHIFT = 16;
 
@@ -129,8 +129,10 @@ public record AclItem(String grantee, String grantor, int rights) {
                     // PostgreSQL 15 still accepts the obsolete RULE, and ignores it.
                     last = 0;
                 } else {
+                    // The message is that of PostgreSQL 15, which lacks MAINTAIN.
                     throw SqlErrors.invalidText(
-                            "invalid mode character: must be one of \"" + LETTERS + "\"");
+                            "invalid mode character: must be one of \"%s\""
+                                    .formatted(LETTERS.replace("m", "")));
                 }
             }
             return rights;

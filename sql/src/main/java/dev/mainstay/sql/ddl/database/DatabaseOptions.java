@@ -35,6 +35,8 @@ public final class DatabaseOptions {
                     "lc_ctype",
                     "locale_provider",
                     "icu_locale",
+                    "icu_rules",
+                    "builtin_locale",
                     "collation_version",
                     "strategy",
                     "location",
@@ -69,8 +71,10 @@ public final class DatabaseOptions {
 
     /// Returns the database with the given options changed.
     public PgDatabase applyTo(PgDatabase database) {
-        var collate = text("lc_collate", text("locale", database.collate()));
-        var ctype = text("lc_ctype", text("locale", database.ctype()));
+        var builtin = builtinLocale();
+        var collate =
+                builtin != null ? builtin : text("lc_collate", text("locale", database.collate()));
+        var ctype = builtin != null ? builtin : text("lc_ctype", text("locale", database.ctype()));
         for (var locale : List.of(collate, ctype)) {
             if (!LibcLocales.exists(locale)) {
                 throw SqlErrors.wrongObjectType("invalid locale name: \"" + locale + "\"");
@@ -89,6 +93,22 @@ public final class DatabaseOptions {
                 database.collatorVersion());
     }
 
+    /// Returns the locale of the provider `builtin`, or null for another provider.
+    private @Nullable String builtinLocale() {
+        if (!text("locale_provider", "").equalsIgnoreCase("builtin")) {
+            if (text("builtin_locale") != null) {
+                throw SqlErrors.invalidObject(
+                        "BUILTIN_LOCALE cannot be specified unless locale provider is builtin");
+            }
+            return null;
+        }
+        var locale = text("builtin_locale", text("locale", ""));
+        if (locale.isEmpty()) {
+            throw SqlErrors.invalidParameter("LOCALE or BUILTIN_LOCALE must be specified");
+        }
+        return LibcLocales.ofBuiltinProvider(locale);
+    }
+
     private @Nullable String icuLocale(@Nullable String inherited) {
         var provider = text("locale_provider", inherited == null ? "libc" : "icu");
         var given = text("icu_locale");
@@ -98,7 +118,7 @@ public final class DatabaseOptions {
             }
             return given == null ? inherited : given;
         }
-        if (!provider.equalsIgnoreCase("libc")) {
+        if (!provider.matches("(?i)libc|builtin")) {
             throw SqlErrors.invalidObject("unrecognized locale provider: " + provider);
         }
         if (given != null) {
@@ -190,7 +210,7 @@ public final class DatabaseOptions {
                             "invalid create database strategy \"" + strategy + "\"")
                     .withHint("Valid strategies are \"wal_log\", and \"file_copy\".");
         }
-        for (var name : List.of("location", "oid", "collation_version")) {
+        for (var name : List.of("location", "oid", "collation_version", "icu_rules")) {
             if (text(name) != null) {
                 throw SqlException.unsupported(
                         "CREATE DATABASE … " + name.toUpperCase(Locale.ROOT));

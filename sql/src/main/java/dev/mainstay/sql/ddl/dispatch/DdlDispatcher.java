@@ -15,6 +15,7 @@ import dev.mainstay.sql.ddl.replication.SubscriptionDdl;
 import dev.mainstay.sql.ddl.role.AlterSystem;
 import dev.mainstay.sql.ddl.role.DropOwned;
 import dev.mainstay.sql.ddl.role.GrantDdl;
+import dev.mainstay.sql.ddl.role.MembershipDdl;
 import dev.mainstay.sql.ddl.role.OwnershipDdl;
 import dev.mainstay.sql.ddl.role.RoleDdl;
 import dev.mainstay.sql.ddl.role.RolePermissions;
@@ -133,7 +134,7 @@ final class DdlDispatcher {
             case RoleStmt.AlterRoleStmt alter -> roles.alter(alter);
             case RoleStmt.AlterRoleSetStmt alter -> roles.set(alter);
             case RoleStmt.DropRoleStmt drop -> roles.drop(drop);
-            case RoleStmt.GrantRoleStmt grant -> roles.grant(grant);
+            case RoleStmt.GrantRoleStmt grant -> new MembershipDdl(ddl).run(grant);
             case RoleStmt.GrantStmt grant -> new GrantDdl(ddl).run(grant);
             case RoleStmt.AlterDefaultPrivilegesStmt alter -> new GrantDdl(ddl).run(alter);
             case RoleStmt.ReassignOwnedStmt reassign -> {

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.type.BooleanOption;
@@ -183,6 +184,11 @@ public final class PublicationDdl {
             switch (option.defname()) {
                 case "publish" -> actions = actions(option.text());
                 case "publish_via_partition_root" -> isViaRoot = isOn(option);
+                case "publish_generated_columns" -> {
+                    if (!"none".equalsIgnoreCase(option.text())) {
+                        throw SqlException.unsupported("publishing generated columns");
+                    }
+                }
                 default ->
                         throw SqlErrors.syntax(
                                 "unrecognized publication parameter: \"" + option.defname() + "\"");

@@ -89,7 +89,9 @@ public final class SubscriptionDdl {
             ddl.backend().checkOutsideBlock("CREATE SUBSCRIPTION ... WITH (create_slot = true)");
         }
         if (!ddl.permissions().isSuperuser()) {
-            throw SqlErrors.denied("must be superuser to create subscriptions");
+            throw ddl.permissions().hasPrivilegesOf(BuiltInObjects.SUBSCRIBERS)
+                    ? SqlException.unsupported("a subscription whose owner is not a superuser")
+                    : SqlErrors.denied("must be superuser to create subscriptions");
         }
         var name = statement.subname();
         checkFree(name);

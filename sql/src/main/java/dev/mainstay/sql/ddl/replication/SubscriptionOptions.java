@@ -26,6 +26,10 @@ final class SubscriptionOptions {
                     "binary",
                     "streaming",
                     "disable_on_error",
+                    "origin",
+                    "failover",
+                    "run_as_owner",
+                    "password_required",
                     "mirror",
                     "upto_lsn");
     static final Set<String> OF_CREATE =
@@ -40,10 +44,14 @@ final class SubscriptionOptions {
                     "binary",
                     "streaming",
                     "disable_on_error",
+                    "origin",
+                    "failover",
+                    "run_as_owner",
+                    "password_required",
                     "mirror");
 
     private static final Set<String> TEXTS =
-            Set.of("slot_name", "synchronous_commit", "lsn", "upto_lsn");
+            Set.of("slot_name", "synchronous_commit", "lsn", "upto_lsn", "origin");
     private static final String NONE = "none";
 
     private final Map<String, String> texts = new HashMap<>();
@@ -63,6 +71,25 @@ final class SubscriptionOptions {
             } else {
                 flags.put(name, flag(option));
             }
+        }
+        checkNewerOptions();
+    }
+
+    /// Refuses the values that would change how a subscription works. Its owner is a superuser, for
+    /// whom `password_required` has no effect in PostgreSQL either.
+    private void checkNewerOptions() {
+        var origin = texts.getOrDefault("origin", "any");
+        if (origin.equalsIgnoreCase(NONE)) {
+            throw SqlException.unsupported("origin = none");
+        }
+        if (!origin.equalsIgnoreCase("any")) {
+            throw SqlErrors.invalidParameter("unrecognized origin value: \"" + origin + "\"");
+        }
+        if (isOn("failover", false)) {
+            throw SqlException.unsupported("failover = true");
+        }
+        if (!isOn("run_as_owner", true)) {
+            throw SqlException.unsupported("run_as_owner = false");
         }
     }
 
@@ -114,7 +141,10 @@ final class SubscriptionOptions {
     }
 
     private static boolean flag(DefElem option) {
-        return BooleanOption.isOn(option.defname(), option.text());
+        // A parallel apply has the same result as a serial one.
+        boolean isParallel =
+                option.defname().equals("streaming") && "parallel".equalsIgnoreCase(option.text());
+        return isParallel || BooleanOption.isOn(option.defname(), option.text());
     }
 
     boolean isOn(String name, boolean otherwise) {

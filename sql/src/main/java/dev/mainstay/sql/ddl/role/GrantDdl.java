@@ -37,6 +37,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.largeobject.LargeObject;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +67,7 @@ public final class GrantDdl {
                 }
             }
             if (statement.privileges().isEmpty()) {
-                whole.append(Privileges.all(target.kind()));
+                whole.append(all(target.kind()));
             }
             var letters = whole.toString();
             if (target.kind() == AclKind.SEQUENCE && statement.isGrant()) {
@@ -76,6 +77,13 @@ public final class GrantDdl {
                 change(statement, target, letters);
             }
         }
+    }
+
+    /// Returns the letters that ALL stands for.
+    private String all(AclKind kind) {
+        return ddl.allows(Feature.NEWER_PRIVILEGES)
+                ? Privileges.grantable(kind)
+                : Privileges.all(kind);
     }
 
     /// Drops, with a warning, the privileges of tables that GRANT ON TABLE names for a sequence.
@@ -213,9 +221,9 @@ public final class GrantDdl {
         }
         // GRANT ON TABLE may name a sequence.
         boolean isFine =
-                named.isIn(Privileges.all(kind))
+                named.isIn(Privileges.grantable(kind))
                         || (type == ObjectType.TABLE
-                                && named.isIn(Privileges.all(AclKind.RELATION)));
+                                && named.isIn(Privileges.grantable(AclKind.RELATION)));
         if (!isFine) {
             throw new SqlException(
                     SqlState.INVALID_GRANT_OPERATION,
@@ -370,7 +378,7 @@ public final class GrantDdl {
                         SqlState.INVALID_GRANT_OPERATION,
                         "grant options cannot be granted back to your own grantor");
             }
-            list = list.with(grant);
+            list = list.with(grant).withoutMaintainOfOwner();
         }
         return list;
     }
@@ -413,6 +421,9 @@ public final class GrantDdl {
                     case SEQUENCE -> AclKind.SEQUENCE;
                     case FUNCTION, ROUTINE -> AclKind.FUNCTION;
                     case TYPE -> AclKind.TYPE;
+                    case LARGEOBJECT ->
+                            throw SqlException.unsupported(
+                                    "ALTER DEFAULT PRIVILEGES … ON LARGE OBJECTS");
                     default -> AclKind.SCHEMA;
                 };
 
@@ -421,7 +432,7 @@ public final class GrantDdl {
             letters.append(letters(privilege, kind, action.objtype()));
         }
         if (action.privileges().isEmpty()) {
-            letters.append(Privileges.all(kind));
+            letters.append(all(kind));
         }
         var known = new OwnerGrants(ddl).defaults(role, schema, kind);
         var standard = schema == 0 ? Privileges.defaults(kind, role) : List.<Grant>of();

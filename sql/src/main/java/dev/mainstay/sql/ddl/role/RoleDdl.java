@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.role;
 
-import dev.mainstay.sql.access.RoleGraph;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
@@ -8,7 +7,7 @@ import dev.mainstay.sql.ast.RoleStmt.AlterRoleSetStmt;
 import dev.mainstay.sql.ast.RoleStmt.AlterRoleStmt;
 import dev.mainstay.sql.ast.RoleStmt.CreateRoleStmt;
 import dev.mainstay.sql.ast.RoleStmt.DropRoleStmt;
-import dev.mainstay.sql.ast.RoleStmt.GrantRoleStmt;
+import dev.mainstay.sql.ast.RoleStmt.MembershipOptions;
 import dev.mainstay.sql.ast.RoleStmt.RoleStmtType;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -40,13 +39,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE, ALTER and DROP ROLE, role memberships, and the settings of roles.
+/// CREATE, ALTER and DROP ROLE, and the settings of roles.
 public final class RoleDdl {
 
     private final DdlStatement ddl;
+    private final MembershipDdl memberships;
 
     public RoleDdl(DdlStatement ddl) {
         this.ddl = ddl;
+        memberships = new MembershipDdl(ddl);
     }
 
     public void create(CreateRoleStmt statement) {
@@ -96,10 +97,10 @@ public final class RoleDdl {
         switch (option) {
             case "addroleto" -> {
                 new RolePermissions(ddl).checkMembers(other);
-                join(other, role.oid(), false);
+                memberships.join(other, role.oid(), MembershipOptions.NONE);
             }
-            case "adminmembers" -> join(role.oid(), other, true);
-            default -> join(role.oid(), other, false);
+            case "adminmembers" -> memberships.join(role.oid(), other, MembershipOptions.ADMIN);
+            default -> memberships.join(role.oid(), other, MembershipOptions.NONE);
         }
     }
 
@@ -170,9 +171,9 @@ public final class RoleDdl {
             if (option.arg() instanceof DefElem.Roles(var roles)) {
                 for (var other : roles) {
                     if (statement.action() > 0) {
-                        join(role.oid(), ddl.role(other), false);
+                        memberships.join(role.oid(), ddl.role(other), MembershipOptions.NONE);
                     } else {
-                        leave(role.oid(), ddl.role(other), false);
+                        memberships.leave(role.oid(), ddl.role(other), MembershipOptions.NONE);
                     }
                 }
                 return;
@@ -241,77 +242,6 @@ public final class RoleDdl {
     public void keepKey(Role role) {
         if (ddl.allows(Feature.ROLE_KEYS) && new RoleKeys(ddl.view()).stored(role.oid()) == null) {
             ddl.put(new RoleKey(role.oid(), role.name()));
-        }
-    }
-
-    public void grant(GrantRoleStmt statement) {
-        for (var granted : statement.grantedRoles()) {
-            int role = ddl.role(String.valueOf(granted.privName()));
-            new RolePermissions(ddl).checkMembers(role);
-            var grantor = statement.grantor();
-            if (grantor != null && statement.isGrant()) {
-                new RolePermissions(ddl).checkGrantor(ddl.role(grantor));
-            }
-            for (var grantee : statement.granteeRoles()) {
-                int member = ddl.role(grantee);
-                if (statement.isGrant()) {
-                    join(role, member, statement.adminOpt());
-                } else {
-                    leave(role, member, statement.adminOpt());
-                }
-            }
-        }
-    }
-
-    private @Nullable RoleMembership membership(int role, int member) {
-        return (RoleMembership) ddl.view().object(new RoleMembership(role, member, 0, false).key());
-    }
-
-    private boolean isIn(int whole, int part) {
-        return part != whole && RoleGraph.of(ddl.view()).isMember(part, whole);
-    }
-
-    private void join(int role, int member, boolean isAdmin) {
-        if (role == BuiltInObjects.DATABASE_OWNER || member == BuiltInObjects.DATABASE_OWNER) {
-            throw SqlErrors.internal(
-                    "role \"pg_database_owner\" cannot "
-                            + (role == BuiltInObjects.DATABASE_OWNER
-                                    ? "have explicit members"
-                                    : "be a member of any role"));
-        }
-        if (role == member || isIn(member, role)) {
-            throw new SqlException(
-                    SqlState.INVALID_GRANT_OPERATION,
-                    "role \"%s\" is a member of role \"%s\""
-                            .formatted(
-                                    ddl.view().requireRole(role).name(),
-                                    ddl.view().requireRole(member).name()));
-        }
-        var known = membership(role, member);
-        if (known != null && (known.isAdmin() || !isAdmin)) {
-            ddl.notice(
-                    "role \"%s\" is already a member of role \"%s\""
-                            .formatted(
-                                    ddl.view().requireRole(member).name(),
-                                    ddl.view().requireRole(role).name()));
-            return;
-        }
-        ddl.put(new RoleMembership(role, member, ddl.owner(), isAdmin));
-    }
-
-    private void leave(int role, int member, boolean onlyAdmin) {
-        var known = membership(role, member);
-        if (known == null) {
-            ddl.warn(
-                    SqlState.WARNING,
-                    "role \"%s\" is not a member of role \"%s\""
-                            .formatted(
-                                    ddl.view().requireRole(member).name(),
-                                    ddl.view().requireRole(role).name()));
-        } else if (onlyAdmin) {
-            ddl.put(new RoleMembership(role, member, known.grantor(), false));
-        } else {
-            ddl.drop(known);
         }
     }
 

@@ -15,15 +15,9 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 
 /// The actions of ALTER COLUMN that do not touch rows: defaults, identity and storage settings.
 final class ColumnActions {
-
-    /// The letters of `attstorage`.
-    private static final Map<String, String> STORAGES =
-            Map.of("plain", "p", "external", "e", "extended", "x", "main", "m");
 
     private final AlterTableState table;
     private final DdlStatement ddl;
@@ -65,15 +59,8 @@ final class ColumnActions {
     }
 
     private void setStorage(String name, String storage) {
-        var letter = STORAGES.get(storage.toLowerCase(Locale.ROOT));
-        if (letter == null) {
-            throw SqlErrors.invalidParameter("invalid storage type \"" + storage + "\"");
-        }
         var column = table.column(name);
-        if (!letter.equals("p")) {
-            ColumnDdl.requireToastable(ddl, column.type(), "can only have storage PLAIN");
-        }
-        set(column, "storage", letter);
+        set(column, "storage", ColumnDdl.storage(ddl, column.type(), storage));
     }
 
     private void set(

@@ -27,6 +27,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -88,9 +89,10 @@ public final class ColumnDdl {
                     .at(written.location() + 1);
         }
         var compression = compression(ddl, column.type(), definition.compression());
-        if (compression != null) {
-            column.settings(Map.of("compression", compression));
-        }
+        var settings = new LinkedHashMap<String, String>();
+        settings.compute("storage", (_, _) -> storage(ddl, column.type(), definition.storage()));
+        settings.compute("compression", (_, _) -> compression);
+        column.settings(Map.copyOf(settings));
         var declared = readConstraints(table, definition, serial != null);
         // Marked now, so that no generated column can use this one, whichever is defined first.
         column.isGenerated(declared.generated != null)
@@ -104,6 +106,25 @@ public final class ColumnDdl {
             identity(table, column, declared.identity);
         }
         inherited.putLocal(column.build());
+    }
+
+    /// Checks a storage mode, and returns its letter in `attstorage`, or null for the default.
+    static @Nullable String storage(DdlStatement ddl, int type, @Nullable String mode) {
+        var letter =
+                switch (mode == null ? "default" : mode.toLowerCase(Locale.ROOT)) {
+                    case "default" -> null;
+                    case "plain" -> "p";
+                    case "external" -> "e";
+                    case "extended" -> "x";
+                    case "main" -> "m";
+                    default ->
+                            throw SqlErrors.invalidParameter(
+                                    "invalid storage type \"" + mode + "\"");
+                };
+        if (letter != null && !letter.equals("p")) {
+            requireToastable(ddl, type, "can only have storage PLAIN");
+        }
+        return letter;
     }
 
     /// Checks a compression method, and returns null for the default.

@@ -71,6 +71,7 @@ public final class CreateTable {
                 }
             }
         }
+        setNotNull(draft, statement);
         // A default or check may name the sequence of another column.
         columns.sequences.forEach(ddl::put);
         child.addRules();
@@ -92,6 +93,23 @@ public final class CreateTable {
         ddl.put(draft.build());
         likes.forEach(like -> like.addComments(draft));
         child.finish();
+    }
+
+    /// Applies the table constraints `NOT NULL column`, which may name an inherited column.
+    private static void setNotNull(RelationDraft draft, CreateStmt statement) {
+        for (var element : statement.tableElts()) {
+            if (element instanceof Constraint constraint
+                    && constraint.contype() == ConstrType.NOTNULL) {
+                var name = constraint.keys().getFirst();
+                var column = draft.column(name);
+                if (column == null) {
+                    throw SqlErrors.undefinedColumn(
+                            "column \"%s\" of relation \"%s\" does not exist"
+                                    .formatted(name, draft.name));
+                }
+                draft.change(column, old -> old.withIsNotNull(true));
+            }
+        }
     }
 
     private static void checkSupported(CreateStmt statement) {

@@ -288,8 +288,10 @@ public final class ViewDdl {
         if (found.kind() != RelationKind.MATERIALIZED_VIEW) {
             throw ObjectErrors.wrongKind(found.name(), "a materialized view");
         }
-        ddl.permissions().checkOwner(found);
         var view = found.relation();
+        if (!ddl.permissions().privileges().mayMaintain(view)) {
+            ddl.permissions().checkOwner(found);
+        }
         if (statement.concurrent() && statement.skipData()) {
             throw SqlErrors.syntax(
                     "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together");

@@ -35,6 +35,7 @@ public final class CollationDdl {
                     "lc_ctype",
                     "provider",
                     "deterministic",
+                    "rules",
                     "version");
 
     private final DdlStatement ddl;
@@ -125,11 +126,18 @@ public final class CollationDdl {
     private Collation define(Map<String, DefElem> options) {
         var provider = options.containsKey("provider") ? text(options.get("provider")) : "libc";
         boolean isIcu = provider.equalsIgnoreCase("icu");
-        if (!isIcu && !provider.equalsIgnoreCase("libc")) {
+        boolean isBuiltin = provider.equalsIgnoreCase("builtin");
+        if (!isIcu && !isBuiltin && !provider.equalsIgnoreCase("libc")) {
             throw SqlErrors.invalidObject("unrecognized collation provider: " + provider);
         }
-        var locale = locale(options, isIcu ? "locale" : "lc_collate");
-        var ctype = isIcu ? "" : locale(options, "lc_ctype");
+        if (options.containsKey("rules")) {
+            throw SqlException.unsupported("a collation with RULES");
+        }
+        var locale =
+                isBuiltin
+                        ? LibcLocales.ofBuiltinProvider(locale(options, "locale"))
+                        : locale(options, isIcu ? "locale" : "lc_collate");
+        var ctype = isIcu ? "" : isBuiltin ? locale : locale(options, "lc_ctype");
         boolean isDeterministic = isTrue(options.get("deterministic"));
         if (!isIcu) {
             checkLibc(List.of(locale, ctype), isDeterministic);

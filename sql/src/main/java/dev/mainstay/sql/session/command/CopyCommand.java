@@ -173,11 +173,22 @@ final class CopyCommand {
                         table.name(), options, described, load.source(), context.env.formats());
         long rows;
         try {
-            rows = load.run(numbers, reader, statement.whereClause());
+            // The bulk path hides the reader from the engine, and assumes that no default runs.
+            rows =
+                    options.decidesByRow()
+                            ? context.engine()
+                                    .load(
+                                            table,
+                                            numbers,
+                                            reader,
+                                            statement.whereClause(),
+                                            context.work())
+                            : load.run(numbers, reader, statement.whereClause());
         } catch (SqlException e) {
             throw reader.explain(e);
         }
         load.finish();
+        reader.finish();
         return RunningStatement.done("COPY " + rows);
     }
 

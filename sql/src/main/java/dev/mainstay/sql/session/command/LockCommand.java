@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.SessionStmt.LockStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -106,7 +107,7 @@ final class LockCommand {
                 mode == TableLockMode.ACCESS_SHARE
                         ? "r"
                         : mode == TableLockMode.ROW_EXCLUSIVE ? "awdD" : "wdD";
-        AccessControl.checkAny(context.view(), role, relation, privileges);
+        AccessControl.checkAny(context.view(), role, relation, privileges + Privileges.MAINTAIN);
         take(relation, statement);
     }
 

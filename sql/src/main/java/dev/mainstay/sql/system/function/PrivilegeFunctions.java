@@ -223,7 +223,7 @@ final class PrivilegeFunctions {
             var privilege =
                     AclPrivilege.named(
                             withOption ? name.substring(0, name.length() - OPTION.length()) : name);
-            if (privilege == null || !privilege.isIn(Privileges.all(kind))) {
+            if (privilege == null || !privilege.isIn(Privileges.grantable(kind))) {
                 throw SqlErrors.invalidParameter(
                         "unrecognized privilege type: \"" + text.strip() + "\"");
             }
@@ -295,9 +295,12 @@ final class PrivilegeFunctions {
             boolean has =
                     switch (name) {
                         case "USAGE" -> rights.hasPrivilegesOf(wanted);
-                        case "MEMBER" -> rights.canSetRole(wanted);
+                        case "MEMBER" -> rights.isMemberOf(wanted);
+                        case "SET" -> rights.canSetRole(wanted);
                         case "MEMBER WITH GRANT OPTION",
                                 "MEMBER WITH ADMIN OPTION",
+                                "SET WITH GRANT OPTION",
+                                "SET WITH ADMIN OPTION",
                                 "USAGE WITH GRANT OPTION",
                                 "USAGE WITH ADMIN OPTION" ->
                                 rights.isAdminOf(wanted);
