@@ -27,6 +27,8 @@ public enum StorageParameters {
     GIST_INDEX,
     GIN_INDEX,
     BRIN_INDEX,
+    HNSW_INDEX,
+    IVFFLAT_INDEX,
     /// The options of the operator classes that PostgreSQL stores as signatures.
     SIGNATURE,
     /// The options of BRIN's `bloom` classes.
@@ -65,6 +67,8 @@ public enum StorageParameters {
             case GIST -> GIST_INDEX;
             case GIN -> GIN_INDEX;
             case BRIN -> BRIN_INDEX;
+            case HNSW -> HNSW_INDEX;
+            case IVFFLAT -> IVFFLAT_INDEX;
         };
     }
 
@@ -135,10 +139,7 @@ public enum StorageParameters {
                 }
             }
             case IntegerValue(int min, int max) -> {
-                double number =
-                        HEX_OR_OCTAL.matcher(value.strip()).matches()
-                                ? Long.decode(value.strip()).doubleValue()
-                                : Math.rint(number("integer", name, value));
+                double number = integer(name, value);
                 if (number < min || number > max) {
                     throw outside(name, value, Integer.toString(min), Integer.toString(max));
                 }
@@ -200,6 +201,13 @@ public enum StorageParameters {
                         case "pages_per_range" -> new IntegerValue(1, 131_072);
                         default -> null;
                     };
+            case HNSW_INDEX ->
+                    switch (name) {
+                        case "m" -> new IntegerValue(2, 100);
+                        case "ef_construction" -> new IntegerValue(4, 1000);
+                        default -> null;
+                    };
+            case IVFFLAT_INDEX -> name.equals("lists") ? new IntegerValue(1, 32_768) : null;
             case SIGNATURE -> name.equals("siglen") ? new IntegerValue(1, 2024) : null;
             case BLOOM ->
                     switch (name) {
@@ -246,6 +254,13 @@ public enum StorageParameters {
                     new RealValue(0, 100);
             default -> null;
         };
+    }
+
+    /// Parses the value of an option that takes an integer.
+    public static double integer(String name, String value) {
+        return HEX_OR_OCTAL.matcher(value.strip()).matches()
+                ? Long.decode(value.strip()).doubleValue()
+                : Math.rint(number("integer", name, value));
     }
 
     private static double number(String type, String name, String value) {

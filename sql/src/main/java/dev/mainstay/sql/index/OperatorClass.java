@@ -36,6 +36,9 @@ public record OperatorClass(
     /// The operators that each family can search by.
     private static final Map<Integer, Set<Integer>> OPERATORS = new HashMap<>();
 
+    /// The distance operators that each family can order by.
+    private static final Map<Integer, Set<Integer>> DISTANCES = new HashMap<>();
+
     static {
         for (var row : Seed.of("pg_opclass").rows()) {
             BY_OID.put(
@@ -49,11 +52,9 @@ public record OperatorClass(
                             row.isTrue("opcdefault")));
         }
         for (var row : Seed.of("pg_amop").rows()) {
-            if (row.letter("amoppurpose") == 's') {
-                OPERATORS
-                        .computeIfAbsent(row.oid("amopfamily"), _ -> new HashSet<>())
-                        .add(row.oid("amopopr"));
-            }
+            (row.letter("amoppurpose") == 's' ? OPERATORS : DISTANCES)
+                    .computeIfAbsent(row.oid("amopfamily"), _ -> new HashSet<>())
+                    .add(row.oid("amopopr"));
         }
     }
 
@@ -133,6 +134,11 @@ public record OperatorClass(
         return OPERATORS.getOrDefault(family, Set.of()).contains(operator);
     }
 
+    /// Returns whether the operator is a distance of the class's family.
+    public boolean ordersBy(int operator) {
+        return DISTANCES.getOrDefault(family, Set.of()).contains(operator);
+    }
+
     /// Returns whether the class searches by an order that a collation decides.
     public boolean sortsByCollation() {
         return method == IndexMethod.BTREE
@@ -147,6 +153,9 @@ public record OperatorClass(
     ///
     /// @param type the column's base type
     Tokenizer tokenizer(PgType type, Collator collator, IntFunction<PgType> typeOf) {
+        if (method.isForVectors()) {
+            return new VectorTokenizer(name);
+        }
         boolean isInverted = method == IndexMethod.GIN || method == IndexMethod.GIST;
         if (isInverted && input == Oids.ANYARRAY) {
             return new ArrayTokenizer(

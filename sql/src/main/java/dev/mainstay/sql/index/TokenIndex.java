@@ -27,7 +27,7 @@ public final class TokenIndex {
     private static final int GROUPED = 0x40;
 
     private final List<Tokenizer> tokenizers = new ArrayList<>();
-    private final boolean canSearchNulls;
+    private final boolean storesNulls;
 
     /// The positions of the grouping columns; empty if the index has no grouped tokens.
     private final List<Integer> grouping = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class TokenIndex {
 
     public TokenIndex(Index index, IntFunction<PgType> typeOf) {
         var method = IndexMethod.of(index.method());
-        canSearchNulls = method.canSearchNulls();
+        storesNulls = method.canSearchNulls() || method.isForVectors();
         for (var part : index.parts()) {
             tokenizers.add(
                     OperatorClass.of(part.operatorClass())
@@ -106,7 +106,7 @@ public final class TokenIndex {
             var value = values[i];
             if (value != null) {
                 tokenizers.get(i).tokens(value, add);
-            } else if (canSearchNulls || isScalar(i)) {
+            } else if (storesNulls || isScalar(i)) {
                 add.accept(NULL);
             }
         }

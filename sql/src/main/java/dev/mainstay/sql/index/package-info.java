@@ -6,6 +6,8 @@
 /// - Operator classes: [OperatorClass], [Tokenizer], [ScalarTokenizer], [ArrayTokenizer],
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
 ///   [HstoreTokenizer].
+/// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation],
+///   [DistanceEstimator].
 /// - Exclusion constraints: [ExclusionLocks].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

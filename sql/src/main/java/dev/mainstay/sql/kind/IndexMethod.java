@@ -12,7 +12,9 @@ public enum IndexMethod {
     GIST(783),
     GIN(2742),
     SPGIST(4000),
-    BRIN(3580);
+    BRIN(3580),
+    IVFFLAT(2_000_012_062),
+    HNSW(2_000_012_064);
 
     private final int oid;
     private final String label = name().toLowerCase(Locale.ROOT);
@@ -50,8 +52,13 @@ public enum IndexMethod {
                 .orElseThrow();
     }
 
+    /// Returns whether the method finds nearest neighbours, and comes with the extension `vector`.
+    public boolean isForVectors() {
+        return this == IVFFLAT || this == HNSW;
+    }
+
     public boolean canHaveSeveralColumns() {
-        return this != HASH && this != SPGIST;
+        return this != HASH && this != SPGIST && !isForVectors();
     }
 
     public boolean canInclude() {
@@ -60,11 +67,11 @@ public enum IndexMethod {
 
     /// Returns whether the method can enforce an exclusion constraint.
     public boolean canExclude() {
-        return this != GIN && this != BRIN;
+        return this != GIN && this != BRIN && !isForVectors();
     }
 
     /// Returns whether the method finds the rows for IS NULL.
     public boolean canSearchNulls() {
-        return this != GIN && this != HASH;
+        return this != GIN && this != HASH && !isForVectors();
     }
 }

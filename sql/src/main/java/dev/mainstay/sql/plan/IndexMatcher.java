@@ -141,6 +141,7 @@ final class IndexMatcher {
                         case IndexCondition.RowComparison _,
                                 IndexCondition.Prefix _,
                                 IndexCondition.Skip _,
+                                IndexCondition.Nearest _,
                                 IndexCondition.Search _ ->
                                 false;
                     };
@@ -207,6 +208,7 @@ final class IndexMatcher {
             case IndexCondition.RowComparison _,
                     IndexCondition.Prefix _,
                     IndexCondition.Skip _,
+                    IndexCondition.Nearest _,
                     IndexCondition.Search _ ->
                     false;
         };

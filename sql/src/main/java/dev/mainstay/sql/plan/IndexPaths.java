@@ -21,7 +21,7 @@ final class IndexPaths {
     /// The cost of seeking in an index, and below of fetching one row by its key.
     static final double SEEK = 0.1;
 
-    private static final double FETCH = 0.1;
+    static final double FETCH = 0.1;
 
     /// The cost of reading one entry.
     private static final double ENTRY = Costs.INDEX_TUPLE + Costs.TUPLE;

@@ -50,6 +50,9 @@ final class QueryLevel {
     /// column.
     List<List<Expr.SortKey>> wantedOrders = List.of();
 
+    /// Set if the rows of FROM go straight into a sort that keeps the nearest ones.
+    NearestPaths.@Nullable Wanted nearest;
+
     final SortOrders orders = new SortOrders();
 
     final PolicyConditions policies = new PolicyConditions(this);

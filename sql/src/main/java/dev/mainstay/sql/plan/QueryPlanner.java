@@ -166,6 +166,12 @@ final class QueryPlanner {
         needed.addAll(Simplifier.conjuncts(having));
         var locks = new RowLockPlanner(level);
         source.lock(locks.entries());
+        if (!GroupingPlanner.isNeeded(query)
+                && !query.hasWindows
+                && query.distinct.isEmpty()
+                && locks.entries().isEmpty()) {
+            level.nearest = NearestPaths.Wanted.of(keys(query.orderBy), top());
+        }
         var steps =
                 GroupingPlanner.isNeeded(query)
                         ? groups(source, targets, needed, having)

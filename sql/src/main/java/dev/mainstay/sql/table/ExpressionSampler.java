@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.index.TokenIndex;
+import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.plan.EntryColumns;
 import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.row.KeyDecoder;
@@ -99,6 +100,7 @@ public final class ExpressionSampler {
 
     private static boolean hasSeveralTokens(Index index, CatalogView catalog) {
         return !index.isBtree()
+                && !IndexMethod.of(index.method()).isForVectors()
                 && !IntStream.range(0, index.parts().size())
                         .allMatch(new TokenIndex(index, catalog::requireType)::isScalar);
     }

@@ -45,7 +45,7 @@ record IndexRange(byte[] begin, byte[] end) {
                 return EMPTY;
             }
             return switch (condition) {
-                case IndexCondition.Search _, IndexCondition.Skip _ ->
+                case IndexCondition.Search _, IndexCondition.Nearest _, IndexCondition.Skip _ ->
                         throw new AssertionError("no range of a btree: " + condition);
                 case IndexCondition.Comparison c when c.isAny() ->
                         any(c, (PgArray) Objects.requireNonNull(values[0]));

@@ -75,6 +75,9 @@ public final class StoredTables implements TableAccess {
         var source = beginScan(plan.table(), plan.index(), execution);
         var counts = numbers.counts(execution.transaction(), plan.index().oid());
         counts.add(Kind.SCANS);
+        if (plan.isNearestSearch()) {
+            return new NearestScan(plan, source, execution, counts);
+        }
         if (!plan.index().isBtree()) {
             return new TokenScan(plan, source, execution, counts);
         }

@@ -7,7 +7,9 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableStmt.IndexStmt;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
@@ -31,6 +33,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +57,7 @@ public final class CreateIndex {
     /// @param mayDefer whether to add the index of a permanent table as not ready, without entries
     /// @param onBuilt gets the table as it was before, once the index is filled
     public @Nullable Index run(IndexStmt statement, boolean mayDefer, Consumer<Relation> onBuilt) {
-        var method = usable(method(statement.accessMethod()));
+        var method = usable(method(statement.accessMethod(), ddl.view()));
         var table = tableOf(statement);
         boolean isDeferred = mayDefer && table.session() == 0;
         if (isDeferred) {
@@ -167,6 +170,9 @@ public final class CreateIndex {
         }
         index = IndexStorage.withNew(index, index.oid(), ddl);
         index = index.withOptions(StorageParameters.ofIndex(method).read(options));
+        if (method == IndexMethod.HNSW) {
+            VectorIndexes.checkOptions(index);
+        }
         table.references.addAll(references);
         return index;
     }
@@ -181,12 +187,11 @@ public final class CreateIndex {
                         false);
     }
 
-    static IndexMethod method(String name) {
+    static IndexMethod method(String name, CatalogView catalog) {
         var method = IndexMethod.find(name);
-        if (name.equals("hnsw") || name.equals("ivfflat")) {
-            throw SqlException.unsupported("access method \"" + name + "\"");
-        }
-        if (method == null) {
+        if (method == null
+                || (method.isForVectors()
+                        && ExtensionMembers.owner(Oids.VECTOR, catalog) == null)) {
             throw SqlErrors.undefinedObject("access method \"" + name + "\" does not exist");
         }
         return method;
@@ -229,6 +234,7 @@ public final class CreateIndex {
         int column = 0;
         String text = null;
         int type;
+        int typmod;
         int collation;
         var name = element.name();
         var expression = element.expr();
@@ -242,11 +248,13 @@ public final class CreateIndex {
             var found = column(table, name);
             column = found.number();
             type = found.type();
+            typmod = found.typmod();
             collation = found.collation();
         } else if (expression != null) {
             var key = new StoredSqlWriter(ddl).key(expression, table.build());
             checkImmutable(key, "index expression", table.owner);
             type = key.expression().type();
+            typmod = key.expression().typmod();
             if (key.expression() instanceof Expr.Var plain && plain.attribute() > 0) {
                 // A column in parentheses is a column, and no expression.
                 column = plain.attribute();
@@ -264,21 +272,26 @@ public final class CreateIndex {
             collation = ColumnTypes.collation(ddl, type, collationName, 0);
         }
         boolean isDescending = element.ordering() == SortBy.Dir.DESC;
-        boolean areNullsFirst =
-                element.nullsOrdering() == SortBy.Nulls.DEFAULT
-                        ? isDescending
-                        : element.nullsOrdering() == SortBy.Nulls.FIRST;
         int operatorClass = operatorClass(method, element, type);
+        if (method.isForVectors()) {
+            VectorIndexes.checkDimensions(method, operatorClass, typmod);
+        }
         return new Part(
                 column,
                 text,
                 IndexCollations.keyType(type, operatorClass, ddl.view()),
                 isDescending,
-                areNullsFirst,
+                areNullsFirst(element),
                 operatorClass,
                 collation,
                 ddl.keyVersion(),
                 IndexCollations.collator(type, collation, operatorClass, ddl.view()));
+    }
+
+    private static boolean areNullsFirst(IndexElem element) {
+        return element.nullsOrdering() == SortBy.Nulls.DEFAULT
+                ? element.ordering() == SortBy.Dir.DESC
+                : element.nullsOrdering() == SortBy.Nulls.FIRST;
     }
 
     private static String includedName(IndexElem element) {

@@ -42,7 +42,8 @@ public final class ExclusionDdl {
             }
         }
         var method =
-                CreateIndex.method(Objects.requireNonNullElse(constraint.accessMethod(), "btree"));
+                CreateIndex.method(
+                        Objects.requireNonNullElse(constraint.accessMethod(), "btree"), ddl.view());
         if (!method.canExclude()) {
             throw CreateIndex.unsupported(method, "exclusion constraints");
         }

@@ -224,7 +224,7 @@ final class ExplainNodeBuilder {
                         .kind("Index Name", plan.index().name());
         var condition = new IndexConditions(plan, names).text();
         if (condition != null) {
-            node.detail("Index Cond", condition);
+            node.detail(plan.isNearestSearch() ? "Order By" : "Index Cond", condition);
         }
         var early = plan.entries().filter();
         if (early != null) {

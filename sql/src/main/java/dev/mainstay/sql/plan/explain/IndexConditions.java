@@ -56,6 +56,7 @@ final class IndexConditions {
             case IndexCondition.NullTest c ->
                     add(key(place), "IS", c.isNot() ? "NOT NULL" : "NULL");
             case IndexCondition.Skip _ -> add(key(place), "=", "ANY (skip scan)");
+            case IndexCondition.Nearest c -> add(key(place), c.operator(), values.of(c.value()));
             case IndexCondition.Prefix c -> addPrefix(key(place), c);
             case IndexCondition.Search c -> {
                 if (c.operand() == null) {

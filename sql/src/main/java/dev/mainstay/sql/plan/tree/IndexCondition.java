@@ -75,6 +75,10 @@ public sealed interface IndexCondition {
     record Search(int position, String operator, @Nullable Operand operand, boolean isAny)
             implements IndexCondition {}
 
+    /// The row may be among the first `count` of `ORDER BY column operator value`. It is the only
+    /// key of a scan of an `hnsw` or `ivfflat` index.
+    record Nearest(String operator, Expr value, Expr count) implements IndexCondition {}
+
     enum PatternSyntax {
         LIKE,
         ILIKE,
@@ -92,6 +96,7 @@ public sealed interface IndexCondition {
             case RowComparison c -> c.operands().stream().map(Operand::value).toList();
             case NullTest _, Skip _ -> List.of();
             case Search c -> c.operand() == null ? List.of() : List.of(c.operand().value());
+            case Nearest c -> List.of(c.value(), c.count());
             case Prefix c -> List.of(c.pattern());
         };
     }
@@ -108,6 +113,7 @@ public sealed interface IndexCondition {
                             ? c
                             : new Search(
                                     c.position(), c.operator(), c.operand().map(by), c.isAny());
+            case Nearest c -> new Nearest(c.operator(), by.apply(c.value()), by.apply(c.count()));
             case Prefix c -> new Prefix(c.syntax(), by.apply(c.pattern()), c.isPadded());
         };
     }

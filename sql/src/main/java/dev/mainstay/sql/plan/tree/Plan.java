@@ -65,6 +65,10 @@ public sealed interface Plan {
             @Nullable Expr filter,
             Cost cost)
             implements Plan {
+        public boolean isNearestSearch() {
+            return !keys.isEmpty() && keys.getFirst() instanceof IndexCondition.Nearest;
+        }
+
         @Override
         public int width() {
             return columns.length;

@@ -81,8 +81,8 @@ final class IndexMethodFunctions {
         var method = IndexMethod.of(index.method());
         return switch (property) {
             case "clusterable" -> index.isBtree() || method == IndexMethod.GIST;
-            case "index_scan" -> method.canExclude();
-            case "bitmap_scan" -> true;
+            case "index_scan" -> method.canExclude() || method.isForVectors();
+            case "bitmap_scan" -> !method.isForVectors();
             case "backward_scan" -> index.isBtree() || method == IndexMethod.HASH;
             default -> null;
         };
@@ -107,7 +107,7 @@ final class IndexMethodFunctions {
             case "nulls_first", "nulls_last" ->
                     index.isBtree() && part.areNullsFirst() == property.equals("nulls_first");
             case "orderable", "search_array" -> index.isBtree();
-            case "distance_orderable" -> false;
+            case "distance_orderable" -> method.isForVectors();
             case "search_nulls" -> method.canSearchNulls();
             default -> null;
         };
