@@ -118,8 +118,6 @@ select ln(0);
 select power(0, -1);
 select log(-1::numeric);
 select round(1.5, 2, 3);
-select 0x1F;
-select 1_000;
 select 1..2;
 select 12abc;
 select @ -5, |/ 25, ||/ 27, 5 !;

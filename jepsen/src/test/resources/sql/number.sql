@@ -37,7 +37,6 @@ select sum(x), avg(x) from (values (0.1), (0.2), (0.3)) v (x);
 select sum(x::float4), sum(x::float8) from (values (0.1), (0.2), (0.3)) v (x);
 select '1,000'::numeric;
 select ' 12.5 '::numeric, '1e-5'::numeric, '-.5'::numeric, '5.'::numeric;
-select '0x10'::int;
 select 1::int2 + 1::int2, pg_typeof(1::int2 + 1::int2), pg_typeof(1 + 1::int8), pg_typeof(1 + 1.0), pg_typeof(1::int2 * 1.0::float4);
 select pg_typeof(1), pg_typeof(10000000000), pg_typeof(1.5), pg_typeof('a'), pg_typeof(null), pg_typeof(true), pg_typeof(1.5::float4 + 1);
 select 1 = 1.0, 1::float8 = 1::numeric, 0.1::float4 = 0.1, 0.1::float8 = 0.1;

@@ -22,7 +22,6 @@ select a, (select count(*) from n m where m.b = n.b) as same from n order by a, 
 select a, (select string_agg(m.a::text, ',' order by m.a) from n m where m.b = n.b and m.a <> n.a) from n where a < 6 order by a, 2;
 select x.s from (select sum(a) as s from n group by b) x order by s;
 select * from (select a, b from n order by a limit 3) x order by b desc, a;
-select * from (select a from n);
 with small as (select a from n where a < 4) select sum(a) from small;
 with x as (select 1 as n), y as (select n + 1 as m from x) select * from x, y;
 with x (p, q) as (values (1, 2), (3, 4)) select q, p from x order by p;

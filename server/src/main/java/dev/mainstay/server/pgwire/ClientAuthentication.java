@@ -65,6 +65,17 @@ final class ClientAuthentication {
         return role;
     }
 
+    /// Returns SYSTEM_USER for a client that the rule has admitted.
+    static @Nullable String systemUser(
+            @Nullable HbaRule rule, String user, @Nullable String certificateName) {
+        if (rule == null || rule.method().equals("trust")) {
+            return null;
+        }
+        return rule.method()
+                + ":"
+                + (rule.method().equals("cert") ? "CN=" + certificateName : user);
+    }
+
     private boolean checkScram(String user, @Nullable ScramSecret secret, CatalogView catalog)
             throws IOException {
         if (catalog.roles().stream().allMatch(any -> any.password() == null)) {

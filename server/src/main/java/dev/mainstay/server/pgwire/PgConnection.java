@@ -231,10 +231,16 @@ final class PgConnection implements Runnable {
                         startup.database(),
                         name -> isMember(catalog, startup.user(), name));
         var name = JoinToken.isToken(clientChain) ? null : Tls.commonName(clientChain);
+        var rule = port.rule(attempt);
         var role =
                 new ClientAuthentication(in, out, port.throttle(), name, encryption.endPoint())
-                        .authenticate(attempt, port.rule(attempt), catalog);
-        var login = login(startup, role, address);
+                        .authenticate(attempt, rule, catalog);
+        var login =
+                login(
+                        startup,
+                        role,
+                        address,
+                        ClientAuthentication.systemUser(rule, startup.user(), name));
         in.allowLargeMessages();
         isAuthenticated = true;
         if (!acceptsAnyNode(startup)) {
@@ -326,7 +332,11 @@ final class PgConnection implements Runnable {
         }
     }
 
-    private Login login(StartupPackets.Open startup, Role role, InetAddress address) {
+    private Login login(
+            StartupPackets.Open startup,
+            Role role,
+            InetAddress address,
+            @Nullable String systemUser) {
         return new Login(
                 startup.user(),
                 role.oid(),
@@ -335,7 +345,8 @@ final class PgConnection implements Runnable {
                 address.getHostAddress(),
                 socket.getPort(),
                 socket.getLocalAddress().getHostAddress(),
-                socket.getLocalPort());
+                socket.getLocalPort(),
+                systemUser);
     }
 
     /// Sends notifications and changed settings to an idle client at once, on a new thread that may

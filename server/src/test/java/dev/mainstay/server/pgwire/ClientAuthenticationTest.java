@@ -70,9 +70,10 @@ class ClientAuthenticationTest {
         }
         try (var connection = connect(asking, "alice", "Ünlock 1");
                 var statement = connection.createStatement();
-                var row = statement.executeQuery("select current_user")) {
+                var row = statement.executeQuery("select current_user, system_user")) {
             row.next();
             assertThat(row.getString(1)).isEqualTo("alice");
+            assertThat(row.getString(2)).isEqualTo("scram-sha-256:alice");
         }
         for (var user : new String[] {"alice", "nobody", "postgres"}) {
             assertThatThrownBy(() -> connect(asking, user, "wrong"))

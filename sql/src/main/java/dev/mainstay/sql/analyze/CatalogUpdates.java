@@ -30,7 +30,7 @@ public final class CatalogUpdates {
     /// null for any other statement.
     public static @Nullable SelectStmt query(Statement statement) {
         if (!(statement instanceof PreparableStmt.UpdateStmt update)
-                || !update.returningList().isEmpty()
+                || !update.returning().targets().isEmpty()
                 || update.withClause() != null) {
             return null;
         }

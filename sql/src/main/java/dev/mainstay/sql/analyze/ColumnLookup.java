@@ -136,6 +136,9 @@ final class ColumnLookup {
         int levelsUp = 0;
         for (QueryScope at = scope; at != null; at = at.parent) {
             var found = tableIn(at, relation, name, location);
+            if (found == null && relation == 0 && at.returning != null) {
+                found = at.returning.row(name);
+            }
             if (found != null) {
                 return new Found(found, levelsUp);
             }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
@@ -19,10 +20,28 @@ final class ColumnReferences {
     private ColumnReferences() {}
 
     static Expr analyze(QueryScope scope, ColumnRef reference) {
+        if (isSystemUser(scope, reference)) {
+            var name = List.of("pg_catalog", "system_user");
+            return FunctionCallAnalyzer.analyze(
+                    scope, new FuncCall(name, List.of(), reference.location()));
+        }
         var variables = scope.analysis.context.variables();
         return variables == null
                 ? column(scope, reference)
                 : VariableReferences.analyze(scope, reference, variables);
+    }
+
+    /// Returns true for SYSTEM_USER, unless a column, table or variable has that name.
+    private static boolean isSystemUser(QueryScope scope, ColumnRef reference) {
+        var names = reference.fields();
+        if (reference.star() || names.size() != 1 || !names.getFirst().equals("system_user")) {
+            return false;
+        }
+        var variables = scope.analysis.context.variables();
+        int location = reference.location() + 1;
+        return (variables == null || variables.find(names) == null)
+                && ColumnLookup.column(scope, "system_user", false, location) == null
+                && ColumnLookup.table(scope, null, "system_user", location) == null;
     }
 
     static Expr column(QueryScope scope, ColumnRef reference) {
@@ -115,7 +134,10 @@ final class ColumnReferences {
             // The statement writes this view, so build the view's row from the table's columns.
             List<Expr> fields = new ArrayList<>();
             item.columns().forEach(c -> fields.add(ColumnLookup.variable(c, levelsUp, location)));
-            return new Expr.Row(rowType(scope, range), fields, item.names(), location);
+            var row = new Expr.Row(rowType(scope, range), fields, item.names(), location);
+            return scope.up(levelsUp).query.isOldOrNew(item.entry())
+                    ? ReturningAnalyzer.ifExists(row, item.entry(), levelsUp)
+                    : row;
         }
         if (range instanceof RangeEntry.Join join
                 && item.columns().size() < join.columns().size()) {

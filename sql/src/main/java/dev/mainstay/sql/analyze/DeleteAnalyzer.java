@@ -15,7 +15,7 @@ final class DeleteAnalyzer {
         var table = TargetTables.open(scope, delete.relation());
         UpdateAnalyzer.from(scope, table, delete.usingClause());
         query.where = UpdateAnalyzer.where(scope, table, delete.whereClause());
-        query.returning = ReturningAnalyzer.analyze(scope, delete.returningList());
+        query.returning = ReturningAnalyzer.analyze(scope, table, delete.returning());
         return query;
     }
 }

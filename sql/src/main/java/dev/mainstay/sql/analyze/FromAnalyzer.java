@@ -146,7 +146,8 @@ final class FromAnalyzer {
         var query = SelectAnalyzer.analyze(scope.child(), subselect.subquery());
         scope.isLateral = wasLateral;
         scope.kind = outerKind;
-        return Item.of(RangeTable.subquery(scope, query, subselect.lateral(), subselect.alias()));
+        var item = RangeTable.subquery(scope, query, subselect.lateral(), subselect.alias());
+        return Item.of(item.visible(subselect.alias() != null, true));
     }
 
     /// Returns the items with their unqualified columns hidden, because a join now provides the

@@ -69,6 +69,7 @@ final class FunctionCallAnalyzer {
                     throw CallChecks.ambiguous(scope, call, arguments, names).at(location);
             case Found.Missing() -> {
                 var field = fieldCall(scope, call, arguments, names);
+                field = field == null ? ReturningAnalyzer.mergeAction(scope, call) : field;
                 if (field == null) {
                     throw CallChecks.missing(scope, call, arguments, names).at(location);
                 }

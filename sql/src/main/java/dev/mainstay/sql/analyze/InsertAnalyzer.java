@@ -62,7 +62,7 @@ final class InsertAnalyzer {
         if (conflict != null) {
             query.onConflict = OnConflictAnalyzer.analyze(scope, table, conflict);
         }
-        query.returning = ReturningAnalyzer.analyze(scope, insert.returningList());
+        query.returning = ReturningAnalyzer.analyze(scope, table, insert.returning());
         return query;
     }
 

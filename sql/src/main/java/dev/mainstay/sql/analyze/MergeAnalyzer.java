@@ -7,13 +7,18 @@ import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.MergeMatch;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.Command;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.Query.JoinKind;
 import dev.mainstay.sql.query.Query.Target;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Analyzes MERGE into a join of the source with the target table, and a list of actions.
 final class MergeAnalyzer {
@@ -37,35 +42,59 @@ final class MergeAnalyzer {
         var condition =
                 ExpressionAnalyzer.condition(
                         scope, merge.joinCondition(), ExpressionKind.JOIN_ON, "JOIN/ON");
-        boolean isInner = merge.mergeWhenClauses().stream().allMatch(MergeWhenClause::matched);
-        query.from.set(
-                0,
-                new FromItem.Join(
-                        isInner ? JoinKind.INNER : JoinKind.LEFT,
-                        query.from.getFirst(),
-                        new FromItem.Entry(table.entry()),
-                        condition,
-                        0));
-        for (var when : merge.mergeWhenClauses()) {
-            scope.namespace = new ArrayList<>(source);
-            // WHEN NOT MATCHED has no target row to refer to.
-            scope.namespace.add(when.matched() ? table.item() : table.item().visible(false, false));
-            query.mergeActions.add(action(scope, table, when));
+        var clauses = merge.mergeWhenClauses();
+        boolean keepsTargets = clauses.stream().anyMatch(when -> !when.match().hasSource());
+        boolean keepsSources = clauses.stream().anyMatch(when -> !when.match().hasTarget());
+        var kind =
+                keepsTargets
+                        ? (keepsSources ? JoinKind.FULL : JoinKind.RIGHT)
+                        : (keepsSources ? JoinKind.LEFT : JoinKind.INNER);
+        var witness = keepsTargets && !scope.analysis.keepsWrites() ? addWitness(scope) : null;
+        var target = new FromItem.Entry(table.entry());
+        query.from.set(0, new FromItem.Join(kind, query.from.getFirst(), target, condition, 0));
+        for (var when : clauses) {
+            show(scope, source, table.item(), when.match());
+            query.mergeActions.add(action(scope, table, when, witness));
         }
         query.command = Command.MERGE;
         query.targets = new ArrayList<>();
+        show(scope, source, table.item(), MergeMatch.MATCHED);
+        query.returning = ReturningAnalyzer.analyze(scope, table, merge.returning());
         return query;
     }
 
+    /// Joins the source with `(SELECT true)`, and returns that column. It is null exactly in the
+    /// rows that have no source row.
+    private static Expr addWitness(QueryScope scope) {
+        var one = new Query();
+        one.targets.add(
+                new Target(new Expr.Const(Oids.BOOL, -1, true, 0), "*FOUND*", 0, false, 0, 0, 0));
+        int entry = scope.add(one.asSubquery("*SOURCE*"), 0).entry();
+        var from = scope.query.from;
+        from.set(
+                0,
+                new FromItem.Join(
+                        JoinKind.INNER, from.getFirst(), new FromItem.Entry(entry), null, 0));
+        return new Expr.Var(entry, 1, Oids.BOOL, -1, 0, 0);
+    }
+
+    /// Lets names refer only to the sides of the join that have a row.
+    private static void show(
+            QueryScope scope, List<NamespaceItem> source, NamespaceItem target, MergeMatch match) {
+        scope.namespace = new ArrayList<>(match.hasSource() ? source : List.of());
+        scope.namespace.add(match.hasTarget() ? target : target.visible(false, false));
+    }
+
     private static void checkReachable(List<MergeWhenClause> clauses) {
-        boolean[] isOver = new boolean[2];
+        var ended = EnumSet.noneOf(MergeMatch.class);
         for (var clause : clauses) {
-            int kind = clause.matched() ? 1 : 0;
-            if (isOver[kind]) {
+            if (ended.contains(clause.match())) {
                 throw SqlErrors.syntax(
                         "unreachable WHEN clause specified after unconditional WHEN clause");
             }
-            isOver[kind] = clause.condition() == null;
+            if (clause.condition() == null) {
+                ended.add(clause.match());
+            }
         }
     }
 
@@ -80,18 +109,26 @@ final class MergeAnalyzer {
         }
     }
 
+    /// @param witness the column that tells whether there is a source row; null if there always is
     private static Query.MergeAction action(
-            QueryScope scope, TargetTables.WriteTarget table, MergeWhenClause when) {
+            QueryScope scope,
+            TargetTables.WriteTarget table,
+            MergeWhenClause when,
+            @Nullable Expr witness) {
         var condition =
                 when.condition() == null
                         ? null
                         : ExpressionAnalyzer.condition(
                                 scope, when.condition(), ExpressionKind.MERGE_WHEN, "WHEN");
+        if (witness != null) {
+            var side = new Expr.NullTest(witness, when.match().hasSource(), false, 0);
+            condition =
+                    condition == null
+                            ? side
+                            : new Expr.Bool(Expr.BoolKind.AND, List.of(side, condition), 0);
+        }
         return new Query.MergeAction(
-                when.matched(),
-                command(when.commandType()),
-                condition,
-                targets(scope, table, when));
+                when.match(), command(when.commandType()), condition, targets(scope, table, when));
     }
 
     private static Command command(MergeAction action) {

@@ -76,7 +76,7 @@ final class ObjectNameReader {
     }
 
     /// Resolves a type name. Errors carry no position, since the text is not the statement's.
-    private int type(String text) {
+    TypeResolver.Resolved typeWithModifier(String text) {
         TypeName written;
         try {
             written = Parser.parseTypeName(text);
@@ -93,7 +93,11 @@ final class ObjectNameReader {
                         written.arrayBounds(),
                         -1);
         reported(written.names());
-        return TypeResolver.resolve(unplaced, catalog, searchPath).type();
+        return TypeResolver.resolve(unplaced, catalog, searchPath);
+    }
+
+    private int type(String text) {
+        return typeWithModifier(text).type();
     }
 
     private int role(String name) {

@@ -64,6 +64,9 @@ final class QueryScope {
     /// The table that INSERT, UPDATE or DELETE writes.
     @Nullable Relation target;
 
+    /// Set while RETURNING is analyzed.
+    @Nullable ReturningAnalyzer returning;
+
     QueryScope(AnalysisState analysis, @Nullable QueryScope parent) {
         this.analysis = analysis;
         this.parent = parent;

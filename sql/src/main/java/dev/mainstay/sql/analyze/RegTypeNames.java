@@ -69,6 +69,13 @@ public final class RegTypeNames implements ObjectNames {
     }
 
     @Override
+    public int typmod(String typeName) {
+        return new ObjectNameReader(catalog, searchPath, schemas)
+                .typeWithModifier(typeName)
+                .typmod();
+    }
+
+    @Override
     public void sendNotice(Notice notice) {
         session.sendNotice(notice);
     }

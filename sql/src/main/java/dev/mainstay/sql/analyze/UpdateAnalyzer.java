@@ -29,7 +29,7 @@ final class UpdateAnalyzer {
         var table = TargetTables.open(scope, update.relation());
         from(scope, table, update.fromClause());
         query.where = where(scope, table, update.whereClause());
-        query.returning = ReturningAnalyzer.analyze(scope, update.returningList());
+        query.returning = ReturningAnalyzer.analyze(scope, table, update.returning());
         query.targets = assignments(scope, table, update.targetList());
         ColumnDefaults.complete(scope, table, OverridingKind.NOT_SET);
         return query;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.kind.LockWaitPolicy;
+import dev.mainstay.sql.kind.MergeMatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +119,7 @@ public sealed interface PreparableStmt extends Statement {
             List<ResTarget> cols,
             @Nullable SelectStmt selectStmt,
             @Nullable OnConflictClause onConflictClause,
-            List<ResTarget> returningList,
+            ReturningClause returning,
             @Nullable WithClause withClause,
             OverridingKind override)
             implements PreparableStmt {}
@@ -133,7 +134,7 @@ public sealed interface PreparableStmt extends Statement {
             RangeVar relation,
             List<TableRef> usingClause,
             @Nullable Expression whereClause,
-            List<ResTarget> returningList,
+            ReturningClause returning,
             @Nullable WithClause withClause)
             implements PreparableStmt {}
 
@@ -142,7 +143,7 @@ public sealed interface PreparableStmt extends Statement {
             List<ResTarget> targetList,
             @Nullable Expression whereClause,
             List<TableRef> fromClause,
-            List<ResTarget> returningList,
+            ReturningClause returning,
             @Nullable WithClause withClause)
             implements PreparableStmt {}
 
@@ -151,8 +152,14 @@ public sealed interface PreparableStmt extends Statement {
             TableRef sourceRelation,
             Expression joinCondition,
             List<MergeWhenClause> mergeWhenClauses,
+            ReturningClause returning,
             @Nullable WithClause withClause)
             implements PreparableStmt {}
+
+    /// RETURNING, with the aliases of `WITH (OLD AS …, NEW AS …)`. Without the clause, `targets` is
+    /// empty.
+    record ReturningClause(
+            List<ResTarget> targets, @Nullable String oldAlias, @Nullable String newAlias) {}
 
     enum MergeAction {
         UPDATE,
@@ -164,7 +171,7 @@ public sealed interface PreparableStmt extends Statement {
     /// A WHEN clause of MERGE. For INSERT, `targetList` has the columns and `values` the values
     /// (none for DEFAULT VALUES). For UPDATE, `targetList` has the assignments.
     record MergeWhenClause(
-            boolean matched,
+            MergeMatch match,
             MergeAction commandType,
             OverridingKind override,
             @Nullable Expression condition,

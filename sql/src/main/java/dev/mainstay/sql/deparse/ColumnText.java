@@ -20,6 +20,10 @@ final class ColumnText {
         var level = out.up(variable.levelsUp());
         int entry = variable.entry();
         int column = variable.attribute();
+        if (entry == level.query.mergeActionEntry) {
+            out.add("MERGE_ACTION()");
+            return null;
+        }
         var join = hiding(level, entry);
         if (join != 0 && column > 0) {
             column = columnOf(level, join, entry, column);

@@ -41,8 +41,11 @@ final class DeparseLevel {
                     query.onConflict != null
                             && query.onConflict.excludedEntry() == tables.size() + 1;
             var name = tableName(names, entry);
-            tables.add(
-                    isExcluded ? "excluded" : name == null ? null : unique(name, taken::contains));
+            // No other table has a reserved name, so RETURNING's OLD and NEW can.
+            if (name != null && !(query.isOldOrNew(tables.size() + 1) && reserved.contains(name))) {
+                name = unique(name, taken::contains);
+            }
+            tables.add(isExcluded ? "excluded" : name);
             taken.add(tables.getLast());
         }
         columns = new ColumnAliases(names, query);

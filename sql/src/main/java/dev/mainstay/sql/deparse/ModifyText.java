@@ -11,7 +11,9 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Writes INSERT, UPDATE, DELETE and MERGE, for the body of a function. The query must come from
@@ -49,6 +51,23 @@ final class ModifyText {
             }
             case MERGE -> merge();
             case SELECT -> throw new AssertionError();
+        }
+    }
+
+    /// Writes the word RETURNING, and the aliases of OLD and NEW unless they are the usual ones.
+    void beginReturning() {
+        out.clause(" RETURNING", 1);
+        var aliases = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
+        alias("old", query.oldEntry, aliases);
+        alias("new", query.newEntry, aliases);
+        out.add(aliases.toString());
+    }
+
+    private void alias(String usual, int entry, StringJoiner aliases) {
+        var name = entry == 0 ? usual : String.valueOf(out.requireNewerSql().query().table(entry));
+        // In stored SQL, only an explicit alias wins over a parameter of the same name.
+        if (!name.equals(usual) || (entry != 0 && out.style.isExact())) {
+            aliases.add(usual.toUpperCase(Locale.ROOT) + " AS " + IdentifierQuoting.quote(name));
         }
     }
 
@@ -208,9 +227,20 @@ final class ModifyText {
         var join = (FromItem.Join) query.from.getFirst();
         FromText.write(out, " USING ", List.of(join.left()));
         condition(" ON ", 2, join.condition());
+        boolean hasBySource =
+                query.mergeActions.stream().anyMatch(action -> !action.match().hasSource());
+        if (hasBySource || !query.returning.isEmpty()) {
+            out.requireNewerSql();
+        }
         for (var action : query.mergeActions) {
             out.clause(" WHEN ", 2);
-            out.add(action.isMatched() ? "MATCHED" : "NOT MATCHED");
+            out.add(
+                    switch (action.match()) {
+                        case MATCHED -> "MATCHED";
+                        case NOT_MATCHED_BY_SOURCE -> "NOT MATCHED BY SOURCE";
+                        case NOT_MATCHED_BY_TARGET ->
+                                hasBySource ? "NOT MATCHED BY TARGET" : "NOT MATCHED";
+                    });
             condition(" AND ", 3, action.condition());
             out.clause(" THEN ", 3);
             switch (action.command()) {

@@ -67,8 +67,10 @@ public final class ObjectNameText {
     }
 
     public String procedure(Procedure procedure) {
+        // PostgreSQL 16 reserves `system_user`, so that name always needs its schema.
         if (procedure.isNewer()
                 && (isForStorage
+                        || procedure.name().equals("system_user")
                         || ProcedureCatalog.hasUserFunction(
                                 catalog, procedure.name(), catalog.searchPath()))) {
             // The bare name could mean the user's function.

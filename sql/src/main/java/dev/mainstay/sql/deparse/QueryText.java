@@ -41,9 +41,10 @@ final class QueryText {
             CteText.write(out, query);
         }
         if (query.command != Query.Command.SELECT) {
-            new ModifyText(out, query).write();
+            var statement = new ModifyText(out, query);
+            statement.write();
             if (!query.returning.isEmpty()) {
-                out.clause(" RETURNING", 1);
+                statement.beginReturning();
                 targets(query.returning);
             }
             return;

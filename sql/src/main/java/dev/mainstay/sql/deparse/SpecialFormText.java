@@ -32,9 +32,13 @@ final class SpecialFormText {
         switch (name) {
             case "timezone" -> {
                 out.add("(");
-                operand(1);
-                out.add(" AT TIME ZONE ");
-                operand(0);
+                operand(arguments.size() - 1);
+                if (arguments.size() == 1) {
+                    out.requireNewerSql().add(" AT LOCAL");
+                } else {
+                    out.add(" AT TIME ZONE ");
+                    operand(0);
+                }
                 out.add(")");
             }
             case "overlaps" -> form("((", 0, ", ", 1, ") OVERLAPS (", 2, ", ", 3, "))");

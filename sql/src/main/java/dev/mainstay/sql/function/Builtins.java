@@ -28,6 +28,7 @@ public final class Builtins {
         ComparisonFunctions.register(builtins);
         GeneralFunctions.register(builtins);
         HashFunctions.register(builtins);
+        InputChecks.register(builtins);
         NameFunctions.register(builtins);
         var libraries = ServiceLoader.load(Library.class, Builtins.class.getClassLoader());
         libraries.forEach(library -> library.register(builtins));

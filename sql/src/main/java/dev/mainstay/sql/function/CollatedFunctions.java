@@ -101,10 +101,11 @@ public final class CollatedFunctions {
                         + " jsonb_cmp citext_cmp",
                 ORDER,
                 (call, a, b) -> Integer.signum(compare(call, a, b)));
-        for (var type : List.of("text", "bpchar", "array", "citext")) {
+        for (var type : List.of("text", "bpchar", "array", "citext", "record")) {
             two(type + "_larger", ORDER, (call, a, b) -> compare(call, a, b) > 0 ? a : b);
             two(type + "_smaller", ORDER, (call, a, b) -> compare(call, a, b) < 0 ? a : b);
         }
+        add("array_sort array_sort_order array_sort_order_nulls_first", ORDER, plain -> plain);
         add(
                 "hashtext hashname hashbpchar",
                 EQUALITY,
@@ -122,7 +123,7 @@ public final class CollatedFunctions {
                 CollatedFunctions::overElements);
     }
 
-    private static int compare(CallSite call, @Nullable Object a, @Nullable Object b) {
+    static int compare(CallSite call, @Nullable Object a, @Nullable Object b) {
         return call.argumentType(0)
                 .codec()
                 .compare(Objects.requireNonNull(a), Objects.requireNonNull(b), call.collator());
@@ -197,7 +198,7 @@ public final class CollatedFunctions {
     private static void addCaseConversions() {
         var likes = "texticlike texticnlike nameiclike nameicnlike";
         CTYPE.addAll(List.of(likes.split(" ", -1)));
-        for (var name : List.of("upper", "lower", "initcap")) {
+        for (var name : List.of("upper", "lower", "initcap", "casefold")) {
             CTYPE.add(name);
             add(
                     name,
@@ -228,11 +229,12 @@ public final class CollatedFunctions {
     private static @Nullable Object converted(CallSite call, String function, String text) {
         var icu = call.collator().icu(function + "() function");
         if (call.collator().kind() == Collator.Kind.LIBC) {
-            return withDottedI(call, function, text);
+            return withDottedI(call, function.equals("casefold") ? "lower" : function, text);
         }
         return switch (function) {
             case "upper" -> icu.upper(text);
             case "lower" -> icu.lower(text);
+            case "casefold" -> icu.fold(text);
             default -> icu.capitalize(text);
         };
     }

@@ -16,6 +16,13 @@ final class GeneralFunctions {
         builtins.one("pg_typeof", (call, _) -> (long) call.argumentType(0).oid())
                 .many("pg_num_nulls", (call, a) -> count(call, a, true))
                 .many("pg_num_nonnulls", (call, a) -> count(call, a, false))
+                .two("any_value_transfn", (_, a, _) -> a)
+                .two(
+                        "record_larger",
+                        (call, a, b) -> CollatedFunctions.compare(call, a, b) > 0 ? a : b)
+                .two(
+                        "record_smaller",
+                        (call, a, b) -> CollatedFunctions.compare(call, a, b) < 0 ? a : b)
                 .zero("drandom", call -> call.env().random())
                 .one("setseed", GeneralFunctions::seed)
                 .zero("gen_random_uuid", _ -> UUID.randomUUID());

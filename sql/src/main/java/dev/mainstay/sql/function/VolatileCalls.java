@@ -10,7 +10,7 @@ final class VolatileCalls {
     private static final Set<String> AWARE = Set.of("nextval", "random");
 
     private static final Set<String> GENERATORS =
-            Set.of("gen_random_uuid", "uuid_generate_v4", "clock_timestamp");
+            Set.of("gen_random_uuid", "uuid_generate_v4", "uuidv4", "uuidv7", "clock_timestamp");
 
     private VolatileCalls() {}
 

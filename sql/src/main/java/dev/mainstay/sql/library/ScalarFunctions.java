@@ -4,6 +4,7 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.aggregate.AggregateFunctions;
 import dev.mainstay.sql.function.array.ArrayConcatenation;
 import dev.mainstay.sql.function.array.ArrayFunctions;
+import dev.mainstay.sql.function.array.ArrayOrderFunctions;
 import dev.mainstay.sql.function.array.ElementFunctions;
 import dev.mainstay.sql.function.array.EnumFunctions;
 import dev.mainstay.sql.function.array.SeriesFunctions;
@@ -15,7 +16,9 @@ import dev.mainstay.sql.function.number.LsnFunctions;
 import dev.mainstay.sql.function.number.MoneyFunctions;
 import dev.mainstay.sql.function.number.NumberCasts;
 import dev.mainstay.sql.function.number.NumericFunctions;
+import dev.mainstay.sql.function.number.RandomFunctions;
 import dev.mainstay.sql.function.number.SnapshotFunctions;
+import dev.mainstay.sql.function.number.SpecialFunctions;
 import dev.mainstay.sql.function.number.Trigonometry;
 import dev.mainstay.sql.function.number.WidthBucket;
 import dev.mainstay.sql.function.range.RangeFunctions;
@@ -58,14 +61,17 @@ final class ScalarFunctions {
         MoneyFunctions.register(builtins);
         NumberCasts.register(builtins);
         NumericFunctions.register(builtins);
+        RandomFunctions.register(builtins);
         ByteSizeFunctions.register(builtins);
         SnapshotFunctions.register(builtins);
+        SpecialFunctions.register(builtins);
         Trigonometry.register(builtins);
     }
 
     private static void registerArrays(Builtins builtins) {
         ArrayFunctions.register(builtins);
         ArrayConcatenation.register(builtins);
+        ArrayOrderFunctions.register(builtins);
         ElementFunctions.register(builtins);
         EnumFunctions.register(builtins);
         SeriesFunctions.register(builtins);

@@ -13,6 +13,7 @@ import dev.mainstay.sql.ast.PreparableStmt.MergeStmt;
 import dev.mainstay.sql.ast.PreparableStmt.MergeWhenClause;
 import dev.mainstay.sql.ast.PreparableStmt.OnConflictClause;
 import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
+import dev.mainstay.sql.ast.PreparableStmt.ReturningClause;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.PreparableStmt.UpdateStmt;
 import dev.mainstay.sql.ast.PreparableStmt.WithClause;
@@ -20,8 +21,11 @@ import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableRef.Alias;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.MergeMatch;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Parses INSERT, UPDATE, DELETE and MERGE.
@@ -95,8 +99,28 @@ final class DmlParser {
         return table.withAlias(new Alias(name, List.of()));
     }
 
-    private static List<ResTarget> returning(Tokens t) {
-        return t.accept(RETURNING) ? SelectParser.targets(t) : List.of();
+    private static ReturningClause returning(Tokens t) {
+        if (!t.accept(RETURNING)) {
+            return new ReturningClause(List.of(), null, null);
+        }
+        var aliases = new HashMap<String, String>(2);
+        if (t.accept(Token.WITH, LPAREN)) {
+            do {
+                var location = t.location();
+                var row = t.value().toUpperCase(Locale.ROOT);
+                if (!t.peek().isColumnName()
+                        || !(t.value().equals("old") || t.value().equals("new"))) {
+                    throw t.syntaxError();
+                }
+                t.skip();
+                t.expect(AS);
+                if (aliases.put(row, NameParser.column(t)) != null) {
+                    throw Tokens.error(row + " cannot be specified multiple times", location);
+                }
+            } while (t.accept(COMMA));
+            t.expect(RPAREN);
+        }
+        return new ReturningClause(SelectParser.targets(t), aliases.get("OLD"), aliases.get("NEW"));
     }
 
     private static OnConflictClause onConflict(Tokens t) {
@@ -197,49 +221,70 @@ final class DmlParser {
         do {
             clauses.add(mergeWhen(t));
         } while (t.is(WHEN));
-        return new MergeStmt(table, source, condition, clauses, with);
+        return new MergeStmt(table, source, condition, clauses, returning(t), with);
     }
 
     private static MergeWhenClause mergeWhen(Tokens t) {
         t.expect(WHEN);
-        var isMatched = !t.accept(NOT);
-        t.expect(MATCHED);
+        var match = mergeMatch(t);
         var condition = t.accept(AND) ? ExpressionParser.any(t) : null;
         t.expect(THEN);
         if (t.accept(DO)) {
             t.expect(NOTHING);
-            return when(isMatched, MergeAction.NOTHING, condition, List.of());
+            return when(match, MergeAction.NOTHING, condition, List.of());
         }
-        if (!isMatched) {
+        if (!match.hasTarget()) {
             return mergeInsert(t, condition);
         }
         if (t.accept(DELETE)) {
-            return when(true, MergeAction.DELETE, condition, List.of());
+            return when(match, MergeAction.DELETE, condition, List.of());
         }
         t.expect(UPDATE, SET);
-        return when(true, MergeAction.UPDATE, condition, assignments(t));
+        return when(match, MergeAction.UPDATE, condition, assignments(t));
+    }
+
+    private static MergeMatch mergeMatch(Tokens t) {
+        var isMatched = !t.accept(NOT);
+        t.expect(MATCHED);
+        if (isMatched || !t.accept(Token.BY)) {
+            return isMatched ? MergeMatch.MATCHED : MergeMatch.NOT_MATCHED_BY_TARGET;
+        }
+        var match =
+                switch (t.is(Token.IDENT) ? t.value() : "") {
+                    case "source" -> MergeMatch.NOT_MATCHED_BY_SOURCE;
+                    case "target" -> MergeMatch.NOT_MATCHED_BY_TARGET;
+                    default -> throw t.syntaxError();
+                };
+        t.skip();
+        return match;
     }
 
     private static MergeWhenClause when(
-            boolean isMatched,
+            MergeMatch match,
             MergeAction action,
             @Nullable Expression condition,
             List<ResTarget> targets) {
         return new MergeWhenClause(
-                isMatched, action, OverridingKind.NOT_SET, condition, targets, List.of());
+                match, action, OverridingKind.NOT_SET, condition, targets, List.of());
     }
 
     private static MergeWhenClause mergeInsert(Tokens t, @Nullable Expression condition) {
         t.expect(INSERT);
         if (t.accept(DEFAULT)) {
             t.expect(VALUES);
-            return when(false, MergeAction.INSERT, condition, List.of());
+            return when(MergeMatch.NOT_MATCHED_BY_TARGET, MergeAction.INSERT, condition, List.of());
         }
         var columns = t.is(LPAREN) ? columns(t) : List.<ResTarget>of();
         var override = overriding(t);
         t.expect(VALUES, LPAREN);
         var values = ExpressionParser.list(t);
         t.expect(RPAREN);
-        return new MergeWhenClause(false, MergeAction.INSERT, override, condition, columns, values);
+        return new MergeWhenClause(
+                MergeMatch.NOT_MATCHED_BY_TARGET,
+                MergeAction.INSERT,
+                override,
+                condition,
+                columns,
+                values);
     }
 }

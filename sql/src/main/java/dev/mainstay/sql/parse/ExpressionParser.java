@@ -128,7 +128,7 @@ final class ExpressionParser {
     /// is, 2 at`.
     private static boolean isLabel(Tokens t) {
         return switch (t.peek()) {
-            case AT -> t.peek(1) != TIME;
+            case AT -> t.peek(1) != TIME && t.peek(1) != Token.LOCAL;
             case OPERATOR -> t.peek(1) != LPAREN;
             case OR, AND, IS, LIKE, ILIKE, IN, BETWEEN, COLLATE ->
                     SelectParser.isTargetEnd(t.peek(1)) && t.isInTarget();
@@ -216,6 +216,9 @@ final class ExpressionParser {
             }
             case AT -> {
                 t.skip();
+                if (t.accept(Token.LOCAL)) {
+                    yield FunctionCallParser.special("timezone", List.of(left), location);
+                }
                 t.expect(TIME, ZONE);
                 var zone = climb(t, ZONE_LEVEL, false);
                 yield FunctionCallParser.special("timezone", List.of(zone, left), location);

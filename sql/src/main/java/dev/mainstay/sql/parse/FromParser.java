@@ -3,7 +3,6 @@ package dev.mainstay.sql.parse;
 import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.Expression;
-import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableRef.Alias;
@@ -115,8 +114,7 @@ final class FromParser {
         if (t.is(LATERAL)) {
             t.skip();
             if (t.is(LPAREN)) {
-                var location = t.location();
-                return subquery(t, true, SelectParser.inParentheses(t), location);
+                return new RangeSubselect(true, SelectParser.inParentheses(t), alias(t));
             }
             return t.is(XMLTABLE) ? XmlTableParser.read(t, true) : function(t, true);
         }
@@ -171,14 +169,15 @@ final class FromParser {
 
     /// Parses a subquery or a join in parentheses.
     private static TableRef parentheses(Tokens t) {
-        var location = t.location();
         if (SelectParser.isStart(t.peek(1))) {
-            return subquery(t, false, SelectParser.inParentheses(t), location);
+            return new RangeSubselect(false, SelectParser.inParentheses(t), alias(t));
         }
         if (t.peek(1) != LPAREN || !SelectParser.isQueryAfterParentheses(t)) {
             return joined(t);
         }
-        return isQuery(t) ? subquery(t, false, SelectParser.inParentheses(t), location) : joined(t);
+        return isQuery(t)
+                ? new RangeSubselect(false, SelectParser.inParentheses(t), alias(t))
+                : joined(t);
     }
 
     /// Returns true if the nested parentheses at the current token hold one query, and not a join
@@ -234,21 +233,6 @@ final class FromParser {
                 join.joinUsingAlias(),
                 join.quals(),
                 alias);
-    }
-
-    private static TableRef subquery(Tokens t, boolean isLateral, SelectStmt query, int location) {
-        var alias = alias(t);
-        if (alias == null) {
-            var isValues = !query.valuesLists().isEmpty();
-            throw Tokens.error(
-                            (isValues ? "VALUES" : "subquery") + " in FROM must have an alias",
-                            location)
-                    .withHint(
-                            "For example, FROM ("
-                                    + (isValues ? "VALUES" : "SELECT")
-                                    + " ...) [AS] foo.");
-        }
-        return new RangeSubselect(isLateral, query, alias);
     }
 
     /// Parses a table name with an optional ONLY or `*`: the grammar's `relation_expr`.

@@ -4,7 +4,9 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.NumberSpelling;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /// Splits a text into [Tokens] by the rules of PostgreSQL's `scan.l`. A lexical error ends the
 /// token list, and is thrown only when the parser gets there, so that an earlier syntax error wins.
@@ -256,13 +258,43 @@ final class Lexer {
         return i;
     }
 
+    private int separatedDigits(int from) {
+        var end = digits(from);
+        return end < length && text.charAt(end) == '_'
+                ? NumberSpelling.endOfDigits(text, from, 10)
+                : end;
+    }
+
+    /// Reads a hexadecimal, octal or binary integer. The token has its decimal digits.
+    private void prefixedInteger(int radix) {
+        var start = at;
+        var end = NumberSpelling.endOfDigits(text, start + 2, radix);
+        if (end == start + 2) {
+            end += text.startsWith("_", end) ? 1 : 0;
+            if (end == length || !isInWord(text.charAt(end))) {
+                var name = radix == 16 ? "hexadecimal" : radix == 8 ? "octal" : "binary";
+                throw strings.error("invalid " + name + " integer", start, end);
+            }
+        }
+        if (end < length && isInWord(text.charAt(end))) {
+            refuseWord("trailing junk after numeric literal", start, start + 1);
+        }
+        var value = Objects.requireNonNull(NumberSpelling.toDecimal(text.substring(start, end)));
+        add(isInt(value) ? Token.ICONST : Token.FCONST, start, end, value);
+    }
+
     private void number() {
         var start = at;
-        var end = digits(start);
+        var radix = NumberSpelling.radix(text, start);
+        if (radix != 10) {
+            prefixedInteger(radix);
+            return;
+        }
+        var end = separatedDigits(start);
         var isInteger = true;
         if (end < length && text.charAt(end) == '.' && !text.startsWith("..", end)) {
             isInteger = false;
-            end = digits(end + 1);
+            end = separatedDigits(end + 1);
         }
         if (end < length && (text.charAt(end) | 0x20) == 'e') {
             var exponent = end + 1;
@@ -274,11 +306,11 @@ final class Lexer {
             }
             if (digits(exponent) > exponent) {
                 isInteger = false;
-                end = digits(exponent);
+                end = separatedDigits(exponent);
             }
         }
         refuseWord("trailing junk after numeric literal", start, end);
-        var value = text.substring(start, end);
+        var value = text.substring(start, end).replace("_", "");
         add(isInteger && isInt(value) ? Token.ICONST : Token.FCONST, start, end, value);
     }
 

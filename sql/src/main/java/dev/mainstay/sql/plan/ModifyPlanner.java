@@ -10,6 +10,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,9 +49,6 @@ final class ModifyPlanner {
                     new ReturningResolver(RowLayout.EMPTY).apply(preparer.apply(check.condition()));
             viewChecks.add(new Query.ViewCheck(check.kind(), check.name(), stored));
         }
-        if (query.command == Query.Command.MERGE) {
-            return new PlanDraft(merge(source), RowLayout.EMPTY, List.of());
-        }
         var returning = new ArrayList<Expr>(query.returning.size());
         for (var target : query.returning) {
             returning.add(source.preparer.apply(written(target.expression())));
@@ -61,11 +59,14 @@ final class ModifyPlanner {
             throw SqlException.unsupported("RETURNING from a system catalog");
         }
         var plan =
-                query.command == Query.Command.INSERT
-                        ? insert(source, returning)
-                        : table.kind() == RelationKind.VIEW || isCatalog
-                                ? changeOfView(source, returning)
-                                : change(source, returning);
+                switch (query.command) {
+                    case INSERT -> insert(source, returning);
+                    case MERGE -> merge(source, returning);
+                    case UPDATE, DELETE, SELECT ->
+                            table.kind() == RelationKind.VIEW || isCatalog
+                                    ? changeOfView(source, returning)
+                                    : change(source, returning);
+                };
         return new PlanDraft(plan, new RowLayout(returning), List.of());
     }
 
@@ -167,7 +168,7 @@ final class ModifyPlanner {
                 rows.plan().cost());
     }
 
-    private Plan merge(FromPlanner source) {
+    private Plan merge(FromPlanner source, List<Expr> returning) {
         source.lock(List.of(entry));
         var needed = new ArrayList<Expr>();
         var actions = new ArrayList<Query.MergeAction>();
@@ -179,8 +180,9 @@ final class ModifyPlanner {
                 needed.add(targets.getLast().expression());
             }
             needed.addAll(Simplifier.conjuncts(when));
-            actions.add(new Query.MergeAction(action.isMatched(), action.command(), when, targets));
+            actions.add(new Query.MergeAction(action.match(), action.command(), when, targets));
         }
+        returning.forEach(expression -> collectOtherColumns(expression, needed));
         var rows = source.plan(needed);
         var steps = new ArrayList<Plan.MergeStep>();
         for (var action : actions) {
@@ -188,7 +190,7 @@ final class ModifyPlanner {
             var values = action.targets().stream().map(Query.Target::expression).toList();
             steps.add(
                     new Plan.MergeStep(
-                            action.isMatched(),
+                            action.match().hasTarget(),
                             action.command(),
                             rows.resolver().optional(action.condition()),
                             columns,
@@ -205,7 +207,7 @@ final class ModifyPlanner {
                 RowRuleReader.read(table, level.planning.context).with(viewChecks),
                 source.recheck(rows),
                 null,
-                List.of(),
+                new ReturningResolver(rows.layout()).all(returning),
                 steps,
                 rows.plan().cost());
     }
@@ -217,7 +219,9 @@ final class ModifyPlanner {
     /// Collects the columns of other tables that a RETURNING expression needs.
     private void collectOtherColumns(Expr expression, List<Expr> needed) {
         if (expression instanceof Expr.Var column) {
-            if (column.entry() != entry) {
+            if (column.entry() != entry
+                    && !query.isOldOrNew(column.entry())
+                    && column.entry() != query.mergeActionEntry) {
                 needed.add(column);
             }
         } else {
@@ -265,13 +269,41 @@ final class ModifyPlanner {
         if (attribute < 0) {
             throw SqlException.unsupported("a system column of a row that is being written");
         }
+        return wholeRow(column.type(), input, 0);
+    }
+
+    private Expr wholeRow(int type, int input, int offset) {
         var fields = new ArrayList<Expr>();
         var names = new ArrayList<String>();
         for (var part : table.columns()) {
-            fields.add(new Expr.Slot(input, part.number() - 1, part.type(), part.typmod()));
+            fields.add(
+                    new Expr.Slot(input, offset + part.number() - 1, part.type(), part.typmod()));
             names.add(part.name());
         }
-        return new Expr.Row(column.type(), fields, names, 0);
+        return new Expr.Row(type, fields, names, 0);
+    }
+
+    /// Resolves a column of RETURNING's OLD or NEW.
+    private Expr oldOrNew(Expr.Var column) {
+        int offset =
+                column.entry() == query.oldEntry
+                        ? Plan.Modify.oldRowOffset(table)
+                        : Plan.Modify.newRowOffset(table);
+        int attribute = column.attribute();
+        if (attribute > 0) {
+            return new Expr.Slot(0, offset + attribute - 1, column.type(), column.typmod());
+        }
+        var tableOid = new Expr.Slot(0, offset + table.columns().size(), Oids.OID, -1);
+        if (attribute == Expr.Var.TABLE_OID) {
+            return tableOid;
+        }
+        if (attribute < 0) {
+            throw SqlException.unsupported("this system column of OLD or NEW");
+        }
+        var exists = new Expr.NullTest(tableOid, true, false, 0);
+        var when = new Expr.When(exists, wholeRow(column.type(), 0, offset));
+        var otherwise = new Expr.Const(column.type(), -1, null, 0);
+        return new Expr.Case(null, List.of(when), otherwise, column.type(), 0);
     }
 
     /// Resolves RETURNING expressions: the written row is input 0 and the plan's row input 1.
@@ -293,6 +325,12 @@ final class ModifyPlanner {
 
         private Expr apply(Expr expression) {
             if (expression instanceof Expr.Var column) {
+                if (query.isOldOrNew(column.entry())) {
+                    return oldOrNew(column);
+                }
+                if (column.entry() == query.mergeActionEntry) {
+                    return new Expr.Slot(0, Plan.Modify.actionOffset(table), Oids.TEXT, -1);
+                }
                 int system = Plan.Modify.WRITTEN_SYSTEM_COLUMNS.indexOf(column.attribute());
                 if (system >= 0
                         && column.entry() == entry

@@ -188,7 +188,11 @@ public final class PolicyRewrite {
             check(query, CheckKind.MERGE_UPDATE, PolicyCommand.UPDATE, false);
             checkNew(query, CheckKind.UPDATED_ROW, PolicyCommand.UPDATE, reads);
             check(query, CheckKind.MERGE_DELETE, PolicyCommand.DELETE, false);
-            checkNew(query, CheckKind.INSERTED_ROW, PolicyCommand.INSERT, false);
+            checkNew(
+                    query,
+                    CheckKind.INSERTED_ROW,
+                    PolicyCommand.INSERT,
+                    reads && !query.returning.isEmpty());
         }
 
         private void checkNew(Query query, CheckKind kind, PolicyCommand command, boolean reads) {

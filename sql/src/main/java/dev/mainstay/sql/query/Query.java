@@ -6,6 +6,7 @@ import dev.mainstay.sql.kind.FrameExclusion;
 import dev.mainstay.sql.kind.FrameMode;
 import dev.mainstay.sql.kind.LockStrength;
 import dev.mainstay.sql.kind.LockWaitPolicy;
+import dev.mainstay.sql.kind.MergeMatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -145,6 +146,17 @@ public final class Query {
     public final List<String> overriding = new ArrayList<>();
 
     public List<Target> returning = new ArrayList<>();
+
+    /// The entries through which RETURNING reads the written row as it was before and after the
+    /// write, or 0 if unused. They are not in FROM. All columns of a row that does not exist are
+    /// null, also `tableoid`.
+    public int oldEntry;
+
+    public int newEntry;
+
+    /// The entry whose only column is `merge_action()`, or 0.
+    public int mergeActionEntry;
+
     public @Nullable OnConflict onConflict;
 
     /// The WHEN clauses of MERGE, in order. `from` joins the source with the written table.
@@ -266,7 +278,7 @@ public final class Query {
     /// A WHEN [NOT] MATCHED clause of MERGE. The command SELECT stands for DO NOTHING. For each
     /// source row, the first clause whose condition holds applies.
     public record MergeAction(
-            boolean isMatched, Command command, @Nullable Expr condition, List<Target> targets) {}
+            MergeMatch match, Command command, @Nullable Expr condition, List<Target> targets) {}
 
     /// The index expressions and the predicate in the target of ON CONFLICT, without its plain
     /// columns. They refer only to the written table.
@@ -286,6 +298,11 @@ public final class Query {
             @Nullable Expr where,
             int excludedEntry)
             implements QueryOnConflictBuilder.With {}
+
+    /// Returns true for [#oldEntry] and [#newEntry].
+    public boolean isOldOrNew(int entry) {
+        return entry == oldEntry || entry == newEntry;
+    }
 
     /// Returns the expressions of the targets that are not junk.
     public List<Expr> results() {

@@ -88,7 +88,7 @@ public final class QueryTree {
         query.from.replaceAll(item -> rewrite(item, by));
         query.mergeActions.replaceAll(action ->
                 new Query.MergeAction(
-                        action.isMatched(),
+                        action.match(),
                         action.command(),
                         rewrite(action.condition(), by),
                         action.targets().stream()

@@ -255,8 +255,12 @@ public final class TableUses {
 
     private void visit(Expr.Var variable) {
         var level = up(variable.levelsUp());
-        int place = variable.entry() - 1;
-        if (variable.entry() == level.query.resultEntry && variable.location() > 0) {
+        int entry =
+                level.query.isOldOrNew(variable.entry())
+                        ? level.query.resultEntry
+                        : variable.entry();
+        int place = entry - 1;
+        if (entry == level.query.resultEntry && variable.location() > 0) {
             level.named.add(variable.attribute());
         }
         if (!level.read.get(place).add(variable.attribute())

@@ -15,6 +15,9 @@ public interface Backend {
 
     String database();
 
+    /// Returns SYSTEM_USER: the authentication method and the identity that it has proven, or null.
+    @Nullable String systemUser();
+
     /// Returns false until an upgrade is finished: clients can connect only to the first database.
     boolean allowsSeveralDatabases();
 

@@ -31,6 +31,11 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
+    public @Nullable String systemUser() {
+        return context.login.systemUser();
+    }
+
+    @Override
     public boolean allowsSeveralDatabases() {
         return context.node.transactions().store().allows(Feature.DATABASES);
     }

@@ -33,6 +33,11 @@ final class SessionNames implements ObjectNames {
     }
 
     @Override
+    public int typmod(String typeName) {
+        return new RegTypeNames(env.catalog()).typmod(typeName);
+    }
+
+    @Override
     public void sendNotice(Notice notice) {
         env.sendNotice(notice);
     }

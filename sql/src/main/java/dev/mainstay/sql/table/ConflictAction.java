@@ -123,7 +123,7 @@ final class ConflictAction {
     ///
     /// @param key the key of the conflicting row
     @Nullable Object @Nullable [] resolve(
-            ResultTable table, byte[] key, @Nullable Object[] proposed) {
+            ResultTable table, byte[] key, @Nullable Object[] proposed, ReturningList returning) {
         if (!plan.isUpdate()) {
             return null;
         }
@@ -156,6 +156,7 @@ final class ConflictAction {
         if (isConditionLeakproof) {
             table.check(CheckKind.CONFLICTING_ROW, before);
         }
+        returning.keepOld(table, before);
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
             now[table.columns.inChild(plan.updated()[i]) - 1] = values[i].value(existing, excluded);

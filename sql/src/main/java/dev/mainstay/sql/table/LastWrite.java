@@ -71,7 +71,7 @@ final class LastWrite {
     }
 
     /// Returns whether an expression reads the written row at or behind a column.
-    private static boolean readsFrom(List<Expr> expressions, int column) {
+    static boolean readsFrom(List<Expr> expressions, int column) {
         for (var expression : expressions) {
             if (ExprTree.contains(
                     expression,

@@ -14,16 +14,16 @@ import dev.mainstay.sql.query.Query.CheckKind;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.RowLockMode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Runs MERGE: applies the first matching WHEN clause to each source row. Returns an empty row for
-/// each row written, so that the caller can count them.
+/// Runs MERGE: applies the first matching WHEN clause to each row of the join. Returns the
+/// RETURNING list or an empty row for each row written, so that the caller can count them.
 final class MergedRows implements Rows {
-
-    private static final @Nullable Object[] EMPTY = {};
 
     private final Plan.Modify plan;
     private final Execution execution;
@@ -34,6 +34,12 @@ final class MergedRows implements Rows {
     private final RowLock lock;
     private final RecheckRun recheck;
     private final List<Step> steps = new ArrayList<>();
+    private final LastWrite lastWrite;
+    private final ReturningList returning;
+
+    /// The rows to return. One row of the join can cause two writes: see [#mergeAgain].
+    private final Queue<@Nullable Object[]> outputs = new ArrayDeque<>(2);
+
     private boolean hasBegun;
     private boolean isDone;
 
@@ -46,6 +52,8 @@ final class MergedRows implements Rows {
         this.foreignKeys = foreignKeys;
         this.root = root;
         transaction = execution.transaction();
+        lastWrite = LastWrite.of(execution);
+        returning = new ReturningList(plan, lastWrite.forReturning(plan), execution);
         var rows = execution.open(plan.input());
         if (execution.prefetchesLocks()) {
             var ofInsert = new NewRowLocks(plan, root.writer.layout(), execution);
@@ -87,7 +95,7 @@ final class MergedRows implements Rows {
                 root.writer.triggers.begin(plan);
             }
         }
-        while (!isDone) {
+        while (!isDone && outputs.isEmpty()) {
             @Nullable Object @Nullable [] read = input.next();
             if (read == null) {
                 isDone = true;
@@ -97,11 +105,9 @@ final class MergedRows implements Rows {
                 execution.whenWritten(foreignKeys::runQueued);
                 return null;
             }
-            if (merge(read.clone())) {
-                return EMPTY;
-            }
+            merge(read.clone());
         }
-        return null;
+        return outputs.poll();
     }
 
     /// Predicts the locks that [#merge] will take.
@@ -122,40 +128,42 @@ final class MergedRows implements Rows {
         return ofInsert.of(added);
     }
 
-    /// Merges one source row and returns whether it wrote a row. As in PostgreSQL, the version that
-    /// was read chooses the WHEN clause, and the row is locked only if that clause writes.
-    private boolean merge(@Nullable Object[] read) {
+    /// Merges one row of the join. As in PostgreSQL, the version that was read chooses the WHEN
+    /// clause, and the row is locked only if that clause writes.
+    private void merge(@Nullable Object[] read) {
         boolean isMatched = read[plan.keyColumn()] != null;
         var step = choose(isMatched, read);
         if (step == null || !isMatched) {
-            return step != null && write(step, read);
+            write(step, read, read);
+            return;
         }
         // The table's lock comes before the row's.
         root.holding((byte[]) Objects.requireNonNull(read[plan.keyColumn()]));
         boolean isDelete = step.plan.command() == Query.Command.DELETE;
-        boolean isWritten =
-                switch (lock.lockAndRecord(
-                        read, isDelete ? RowLockMode.REMOVAL : RowLockMode.REWRITE)) {
-                    case UNCHANGED -> write(step, read);
-                    case CHANGED -> mergeAgain(recheck.run(read), read);
-                    case DELETED, BUSY -> mergeAgain(null, read);
-                    case SELF_MODIFIED ->
-                            throw affectedTwice(
-                                    isDelete ? TriggerEvent.DELETE : TriggerEvent.UPDATE);
-                };
+        switch (lock.lockAndRecord(read, isDelete ? RowLockMode.REMOVAL : RowLockMode.REWRITE)) {
+            case UNCHANGED -> write(step, read, read);
+            case CHANGED -> mergeAgain(read);
+            case DELETED, BUSY -> write(choose(false, read), read, read);
+            case SELF_MODIFIED ->
+                    throw affectedTwice(isDelete ? TriggerEvent.DELETE : TriggerEvent.UPDATE);
+        }
         lock.downgradeLock();
-        return isWritten;
     }
 
-    /// Chooses the WHEN clause again after a concurrent change. If the target row is gone or no
-    /// longer matches, the source row counts as not matched.
-    ///
-    /// @param newest the join's row for the newest version of the target row, or null
-    private boolean mergeAgain(@Nullable Object @Nullable [] newest, @Nullable Object[] read) {
-        boolean isMatched = newest != null && newest[plan.keyColumn()] != null;
-        @Nullable Object[] row = newest != null ? newest : read;
-        var step = choose(isMatched, row);
-        return step != null && write(step, row);
+    /// Chooses the WHEN clause again after a concurrent update. If the target row no longer matches
+    /// its source row, each of the two counts as not matched.
+    private void mergeAgain(@Nullable Object[] read) {
+        @Nullable Object @Nullable [] newest = recheck.run(read);
+        if (newest != null && newest[plan.keyColumn()] != null) {
+            write(choose(true, newest), newest, read);
+            return;
+        }
+        @Nullable Object @Nullable [] alone = recheck.runWithoutPartner(read, plan.keyColumn());
+        if (alone != null) {
+            write(choose(true, alone), alone, read);
+        }
+        @Nullable Object[] source = newest == null ? read : newest;
+        write(choose(false, source), source, read);
     }
 
     /// Returns the first WHEN clause that applies, or null if there is none or it says DO NOTHING.
@@ -169,41 +177,50 @@ final class MergedRows implements Rows {
         return null;
     }
 
-    private boolean write(Step step, @Nullable Object[] row) {
-        switch (step.plan.command()) {
-            case INSERT -> {
-                @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
-                fill(step, row, root, added);
-                var table = root.route(added);
-                @Nullable Object[] own = table.columns.toChild(added);
-                if (!table.prepareInsert(CheckKind.INSERTED_ROW, own)) {
-                    return false;
-                }
-                table.insert(own);
-            }
-            case UPDATE -> {
-                var key = lock.key();
-                var table = root.holding(key);
-                @Nullable Object[] before = lock.lockedRow();
-                table.check(CheckKind.MERGE_UPDATE, before);
-                @Nullable Object[] now = before.clone();
-                fill(step, row, table, now);
-                return table.writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)
-                        && table.update(key, before, now) != null;
-            }
-            case DELETE -> {
-                var key = lock.key();
-                var table = root.holding(key);
-                @Nullable Object[] before = lock.lockedRow();
-                table.check(CheckKind.MERGE_DELETE, before);
-                if (!table.writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
-                    return false;
-                }
-                table.delete(key, before);
-            }
-            case SELECT, MERGE -> throw new AssertionError(step.plan.command());
+    /// Applies a WHEN clause, if there is one, and queues the output for a written row.
+    ///
+    /// @param read the join's row before any recheck. As in PostgreSQL, RETURNING shows its source
+    private void write(@Nullable Step step, @Nullable Object[] row, @Nullable Object[] read) {
+        if (step == null) {
+            return;
         }
-        return true;
+        var command = step.plan.command();
+        @Nullable Object @Nullable [] written =
+                command == Query.Command.INSERT ? insert(step, row) : change(step, row);
+        @Nullable Object @Nullable [] output = returning.evaluate(command, written, read);
+        if (output != null) {
+            outputs.add(output);
+        }
+    }
+
+    private @Nullable Object @Nullable [] insert(Step step, @Nullable Object[] row) {
+        @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
+        fill(step, row, root, added);
+        var table = root.route(added);
+        @Nullable Object[] own = table.columns.toChild(added);
+        return table.prepareInsert(CheckKind.INSERTED_ROW, own) ? table.insert(own) : null;
+    }
+
+    /// Updates or deletes the locked row. Returns null if a trigger skips the row.
+    private @Nullable Object @Nullable [] change(Step step, @Nullable Object[] row) {
+        var key = lock.key();
+        var table = root.holding(key);
+        @Nullable Object[] before = lock.lockedRow();
+        returning.keepOld(table, before);
+        if (step.plan.command() == Query.Command.DELETE) {
+            table.check(CheckKind.MERGE_DELETE, before);
+            if (!table.writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
+                return null;
+            }
+            lastWrite.deleted(key, lock.lockedVersion());
+            return table.delete(key, before);
+        }
+        table.check(CheckKind.MERGE_UPDATE, before);
+        @Nullable Object[] now = before.clone();
+        fill(step, row, table, now);
+        return table.writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)
+                ? table.update(key, before, now)
+                : null;
     }
 
     private void fill(

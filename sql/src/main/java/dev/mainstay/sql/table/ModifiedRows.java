@@ -14,7 +14,6 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs INSERT, UPDATE or DELETE; PostgreSQL's counterpart is `nodeModifyTable.c`. Writes a row for
@@ -29,9 +28,8 @@ final class ModifiedRows implements Rows {
     private final ResultTable root;
     private final ForeignKeyChecks foreignKeys;
     private final Evaluator[] values;
-    private final Evaluator[] returning;
+    private final ReturningList returning;
     private final LastWrite lastWrite;
-    private final UnaryOperator<@Nullable Object[]> withSystemColumns;
     private final RowLock lock;
 
     private final @Nullable PrefetchedRows prefetched;
@@ -54,9 +52,8 @@ final class ModifiedRows implements Rows {
         transaction = execution.transaction();
         input = openInput();
         values = Evaluators.compile(plan.values(), execution);
-        returning = Evaluators.compile(plan.returning(), execution);
         lastWrite = LastWrite.of(execution);
-        withSystemColumns = lastWrite.forReturning(plan);
+        returning = new ReturningList(plan, lastWrite.forReturning(plan), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
         prefetched =
                 isInsert
@@ -122,7 +119,7 @@ final class ModifiedRows implements Rows {
             }
             @Nullable Object @Nullable [] output =
                     plan.command() == Query.Command.INSERT
-                            ? evaluateReturning(insert(row), row)
+                            ? returning.evaluate(plan.command(), insert(row), row)
                             : change(row);
             if (output != null) {
                 return output;
@@ -135,20 +132,6 @@ final class ModifiedRows implements Rows {
         return row == null ? null : row.clone();
     }
 
-    /// Evaluates the RETURNING list. Returns null if nothing was written.
-    private @Nullable Object @Nullable [] evaluateReturning(
-            @Nullable Object @Nullable [] written, @Nullable Object[] row) {
-        if (written == null) {
-            return null;
-        }
-        @Nullable Object[] whole = withSystemColumns.apply(written);
-        @Nullable Object[] output = new @Nullable Object[returning.length];
-        for (int i = 0; i < output.length; i++) {
-            output[i] = returning[i].value(whole, row);
-        }
-        return output;
-    }
-
     /// Returns the inserted or updated row, or null if nothing was written.
     private @Nullable Object @Nullable [] insert(@Nullable Object[] given) {
         var table = root.route(given);
@@ -159,7 +142,8 @@ final class ModifiedRows implements Rows {
         if (conflict != null) {
             var clash = conflict.findConflict(table, row);
             if (clash != null) {
-                @Nullable Object @Nullable [] updated = conflict.resolve(table, clash, row);
+                @Nullable Object @Nullable [] updated =
+                        conflict.resolve(table, clash, row, returning);
                 if (updated == null) {
                     conflict.downgradeLock(table, clash);
                 }
@@ -199,10 +183,11 @@ final class ModifiedRows implements Rows {
             return null;
         }
         @Nullable Object[] before = lock.lockedRow();
+        returning.keepOld(table, before);
         if (plan.command() == Query.Command.DELETE) {
             lock.recordVersion();
             lastWrite.deleted(lock.key(), lock.lockedVersion());
-            return evaluateReturning(delete(table, lock.key(), before), row);
+            return returning.evaluate(plan.command(), delete(table, lock.key(), before), row);
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
@@ -219,7 +204,7 @@ final class ModifiedRows implements Rows {
             return change(table, read, lock.lockNewest(read, RowLockMode.REMOVAL));
         }
         lock.recordVersion();
-        return evaluateReturning(update(table, lock.key(), before, now), row);
+        return returning.evaluate(plan.command(), update(table, lock.key(), before, now), row);
     }
 
     private RecheckRun recheck() {

@@ -37,6 +37,33 @@ final class RecheckRun {
         return producesRow(plan.join(), row) ? row : null;
     }
 
+    /// Runs the recheck as if a FULL join had found no partner for the locked row. Returns null if
+    /// the row is on no side of a FULL join, or does not qualify.
+    @Nullable Object @Nullable [] runWithoutPartner(@Nullable Object[] read, int keyColumn) {
+        var partner = partner(plan.join(), keyColumn);
+        if (partner == null) {
+            return null;
+        }
+        @Nullable Object[] row = Arrays.copyOf(read, plan.width());
+        setNull(partner, row);
+        return run(row);
+    }
+
+    private static Recheck.@Nullable Join partner(Recheck.Join join, int keyColumn) {
+        var inputs = join.inputs();
+        for (int i = 0; i < inputs.size(); i++) {
+            boolean hasKey = Arrays.stream(inputs.get(i).nulled()).anyMatch(at -> at == keyColumn);
+            var found =
+                    join.kind() == JoinKind.FULL && hasKey
+                            ? inputs.get(1 - i)
+                            : partner(inputs.get(i), keyColumn);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
     private boolean producesRow(Recheck.Join join, @Nullable Object[] row) {
         boolean isThere = join.kind() == JoinKind.INNER ? inner(join, row) : outer(join, row);
         if (isThere) {

@@ -20,7 +20,7 @@ final class ViewRows implements Rows {
     private final Rows input;
     private final TableTriggers triggers;
     private final Evaluator[] values;
-    private final Evaluator[] returning;
+    private final ReturningList returning;
     private boolean hasBegun;
     private boolean isDone;
 
@@ -31,7 +31,7 @@ final class ViewRows implements Rows {
         triggers = Objects.requireNonNull(checks.triggers(layout));
         input = execution.open(plan.input());
         values = Evaluators.compile(plan.values(), execution);
-        returning = Evaluators.compile(plan.returning(), execution);
+        returning = new ReturningList(plan, row -> row, execution);
     }
 
     @Override
@@ -51,11 +51,8 @@ final class ViewRows implements Rows {
             @Nullable Object[] row = read.clone();
             @Nullable Object @Nullable [] written =
                     plan.command() == Query.Command.INSERT ? insert(row) : change(row);
-            if (written != null) {
-                @Nullable Object[] output = new @Nullable Object[returning.length];
-                for (int i = 0; i < output.length; i++) {
-                    output[i] = returning[i].value(written, row);
-                }
+            @Nullable Object @Nullable [] output = returning.evaluate(plan.command(), written, row);
+            if (output != null) {
                 return output;
             }
         }
@@ -68,6 +65,7 @@ final class ViewRows implements Rows {
 
     private @Nullable Object @Nullable [] change(@Nullable Object[] row) {
         @Nullable Object[] before = Arrays.copyOf(row, plan.table().columns().size());
+        returning.keepOld(null, before);
         if (plan.command() == Query.Command.DELETE) {
             return triggers.fireBeforeRow(TriggerEvent.DELETE, before, null) ? before : null;
         }

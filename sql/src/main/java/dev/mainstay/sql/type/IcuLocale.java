@@ -101,6 +101,13 @@ public final class IcuLocale {
         return UCharacter.toLowerCase(locale, text);
     }
 
+    public String fold(String text) {
+        reserve(text);
+        boolean hasDotlessI =
+                locale.getLanguage().equals("tr") || locale.getLanguage().equals("az");
+        return UCharacter.foldCase(text, !hasDotlessI);
+    }
+
     public String capitalize(String text) {
         reserve(text);
         return UCharacter.toTitleCase(locale, text, null);

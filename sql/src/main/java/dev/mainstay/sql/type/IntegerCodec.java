@@ -19,7 +19,7 @@ final class IntegerCodec implements Codec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
-        return box(number(text));
+        return box(number(text, text));
     }
 
     private Object box(long value) {
@@ -30,7 +30,8 @@ final class IntegerCodec implements Codec {
         };
     }
 
-    private long number(String text) {
+    /// @param written the text that errors show
+    private long number(String text, String written) {
         int end = text.length();
         int i = Ascii.skipSpace(text, 0);
         boolean isNegative = i < end && text.charAt(i) == '-';
@@ -43,15 +44,19 @@ final class IntegerCodec implements Codec {
         for (; i < end && Ascii.isDigit(text.charAt(i)); i++) {
             int digit = text.charAt(i) - '0';
             if (value < (min + digit) / 10) {
-                throw InputErrors.outOfRange(name, text);
+                throw InputErrors.outOfRange(name, written);
             }
             value = value * 10 - digit;
         }
         if (i == first || Ascii.skipSpace(text, i) != end) {
-            throw InputErrors.invalidSyntax(name, text);
+            var decimal = NumberSpelling.toDecimal(text);
+            if (decimal == null) {
+                throw InputErrors.invalidSyntax(name, written);
+            }
+            return number(decimal, written);
         }
         if (!isNegative && value == min) {
-            throw InputErrors.outOfRange(name, text);
+            throw InputErrors.outOfRange(name, written);
         }
         return isNegative ? value : -value;
     }

@@ -29,7 +29,18 @@ public final class NumericCodec implements Codec {
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
-        return fit(read(text), typmod);
+        var decimal = NumberSpelling.toDecimal(text);
+        return fit(decimal == null ? read(text) : readRespelled(decimal, text), typmod);
+    }
+
+    private static Numeric readRespelled(String decimal, String written) {
+        try {
+            return read(decimal);
+        } catch (SqlException e) {
+            throw e.state() == SqlState.INVALID_TEXT_REPRESENTATION
+                    ? InputErrors.invalidSyntax("numeric", written)
+                    : e;
+        }
     }
 
     /// Parses a number without applying a typmod.

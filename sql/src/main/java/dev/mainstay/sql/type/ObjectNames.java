@@ -31,6 +31,11 @@ public interface ObjectNames {
     /// digits if there is no such object.
     String name(int type, long oid);
 
+    /// Returns the type modifier in a type's name, such as that of `varchar(5)`, or -1.
+    default int typmod(String typeName) {
+        throw SqlException.unsupported("a type name without a catalog");
+    }
+
     /// Throws if a value violates a domain's constraints. The method is here because it needs the
     /// catalog too.
     default void checkDomain(int domain, @Nullable Object value) {}

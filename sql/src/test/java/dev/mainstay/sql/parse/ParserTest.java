@@ -34,7 +34,6 @@ class ParserTest {
             select $1a | 8 | trailing junk after parameter at or near "$1a"
             select f(1)[1] | 12 | syntax error at or near "["
             select a.*.b from t | 14 | improper use of "*" at or near "from"
-            select * from (select 1) | 15 | subquery in FROM must have an alias
             select 1 limit 1, 2 | 10 | LIMIT #,# syntax is not supported
             select 1 from a.b.c.d | 15 | improper qualified name (too many dotted names): a.b.c.d
             (select 1 order by 1) order by 2 | 32 | multiple ORDER BY clauses not allowed

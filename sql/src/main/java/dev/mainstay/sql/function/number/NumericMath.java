@@ -80,7 +80,7 @@ public final class NumericMath {
 
     /// Computes e to the power by halving the exponent until the series is short, then squaring the
     /// result once per halving.
-    private static BigDecimal exp(BigDecimal exponent, MathContext precision) {
+    static BigDecimal exp(BigDecimal exponent, MathContext precision) {
         int halvings =
                 Math.max(0, Math.getExponent(exponent.doubleValue()) + 8)
                         + precision.getPrecision() / 64;
@@ -135,7 +135,7 @@ public final class NumericMath {
     }
 
     /// Returns the natural logarithm, correct to `digits` decimal places.
-    private static BigDecimal ln(BigDecimal value, int digits) {
+    static BigDecimal ln(BigDecimal value, int digits) {
         var exact = new MathContext(digits + GUARD);
         var result = new BigDecimal(estimateLn(value));
         if (value.compareTo(BigDecimal.ONE) == 0) {

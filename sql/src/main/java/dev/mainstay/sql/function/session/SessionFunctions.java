@@ -45,6 +45,7 @@ public final class SessionFunctions {
                 .zero("session_user", call -> call.env().session().identity().sessionUser())
                 .zero("current_database", call -> backend(call).database())
                 .zero("current_query", call -> backend(call).queryText())
+                .zero("system_user", call -> backend(call).systemUser())
                 .zero("pg_backend_pid", call -> backend(call).processId())
                 .zero("pg_trigger_depth", call -> call.env().triggers().depth())
                 .zero("pg_is_in_recovery", call -> backend(call).isInRecovery())

@@ -10,13 +10,35 @@ import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.SubstringSearch;
 import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 
 /// Functions of bytea: lengths, substrings and access to single bits.
 public final class ByteFunctions {
 
     private ByteFunctions() {}
 
+    private static long checksum(Checksum checksum, Bytes value) {
+        checksum.update(value.bytes());
+        return checksum.getValue();
+    }
+
+    private static Bytes reverse(Bytes value) {
+        var bytes = value.bytes();
+        var reversed = new byte[bytes.length];
+        for (int i = 0; i < bytes.length; i++) {
+            reversed[bytes.length - 1 - i] = bytes[i];
+        }
+        return Bytes.wrap(reversed);
+    }
+
     public static void register(Builtins builtins) {
+        builtins.one("crc32_bytea", (_, a) -> checksum(new CRC32(), bytes(a)))
+                .one("crc32c_bytea", (_, a) -> checksum(new CRC32C(), bytes(a)))
+                .one("bytea_reverse", (_, a) -> reverse(bytes(a)))
+                .two("bytea_larger", (_, a, b) -> bytes(a).compareTo(bytes(b)) > 0 ? a : b)
+                .two("bytea_smaller", (_, a, b) -> bytes(a).compareTo(bytes(b)) < 0 ? a : b);
         builtins.one("byteaoctetlen", (_, a) -> bytes(a).length())
                 .one("#1810", (_, a) -> 8 * bytes(a).length())
                 .one("bytea_bit_count", (_, a) -> bitCount(bytes(a).bytes()))

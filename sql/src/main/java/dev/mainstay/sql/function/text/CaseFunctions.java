@@ -15,6 +15,7 @@ public final class CaseFunctions {
     public static void register(Builtins builtins) {
         builtins.one("upper", (call, a) -> upper(text(a), call.isAscii()))
                 .one("lower", (call, a) -> lower(text(a), call.isAscii()))
+                .one("casefold", (call, a) -> lower(text(a), call.isAscii()))
                 .one("initcap", (call, a) -> capitalize(text(a), call.isAscii()));
     }
 

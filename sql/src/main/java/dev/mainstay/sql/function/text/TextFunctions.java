@@ -32,6 +32,10 @@ public final class TextFunctions {
                 .two("repeat", (_, a, b) -> repeat(text(a), int4(b)))
                 .one("ascii", (_, a) -> text(a).isEmpty() ? 0 : text(a).codePointAt(0))
                 .one("chr", (_, a) -> character(int4(a)))
+                .one("to_bin32", (_, a) -> Integer.toBinaryString(int4(a)))
+                .one("to_bin64", (_, a) -> Long.toBinaryString(int8(a)))
+                .one("to_oct32", (_, a) -> Integer.toOctalString(int4(a)))
+                .one("to_oct64", (_, a) -> Long.toOctalString(int8(a)))
                 .one("to_hex32", (_, a) -> Integer.toHexString(int4(a)))
                 .one("to_hex64", (_, a) -> Long.toHexString(int8(a)));
     }

@@ -62,6 +62,20 @@ final class DateArithmetic {
                 .two(
                         "timestamptz_pl_interval",
                         (call, a, b) -> add(micros(a), interval(b), zone(call)))
+                .many(
+                        "timestamptz_pl_interval_at_zone",
+                        (_, a) ->
+                                add(
+                                        micros(a[0]),
+                                        interval(a[1]),
+                                        TimeZoneFunctions.named(StrictArguments.text(a[2]))))
+                .many(
+                        "timestamptz_mi_interval_at_zone",
+                        (_, a) ->
+                                subtract(
+                                        micros(a[0]),
+                                        interval(a[1]),
+                                        TimeZoneFunctions.named(StrictArguments.text(a[2]))))
                 .two("#2549", (call, a, b) -> add(micros(b), interval(a), zone(call)))
                 .two(
                         "timestamptz_mi_interval",

@@ -17,6 +17,7 @@ public final class TimeFunctions {
         TimeTruncation.register(builtins);
         TimeConstructors.register(builtins);
         TimeSeries.register(builtins);
+        TimeUuids.register(builtins);
         OverlapsFunctions.register(builtins);
         TimeInRange.register(builtins);
         IntervalAggregates.register(builtins);

@@ -6,6 +6,7 @@ import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -45,7 +46,15 @@ final class TimeSeries implements Iterator<@Nullable Object> {
                         "generate_series_timestamptz",
                         (call, a) ->
                                 new TimeSeries(
-                                        micros(a[0]), micros(a[1]), interval(a[2]), zone(call)));
+                                        micros(a[0]), micros(a[1]), interval(a[2]), zone(call)))
+                .rows(
+                        "generate_series_timestamptz_at_zone",
+                        (_, a) ->
+                                new TimeSeries(
+                                        micros(a[0]),
+                                        micros(a[1]),
+                                        interval(a[2]),
+                                        TimeZoneFunctions.named(StrictArguments.text(a[3]))));
     }
 
     @Override

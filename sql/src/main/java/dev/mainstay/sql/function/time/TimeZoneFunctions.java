@@ -57,6 +57,19 @@ final class TimeZoneFunctions {
                 .two(
                         "timetz_izone",
                         (_, a, b) -> move(timeTz(b), -fixed(interval(a)).at(0).offset()))
+                .one(
+                        "timestamptz_at_local",
+                        (call, a) -> toLocal(micros(a), () -> TimeArguments.zone(call)))
+                .one(
+                        "timestamp_at_local",
+                        (call, a) -> toUtc(micros(a), () -> TimeArguments.zone(call)))
+                .one(
+                        "timetz_at_local",
+                        (call, a) -> {
+                            var span =
+                                    TimeArguments.zone(call).at(Timestamps.unixSeconds(now(call)));
+                            return move(timeTz(a), -span.offset());
+                        })
                 .rows("pg_timezone_names", (call, _) -> names(now(call)))
                 .rows("pg_timezone_abbrevs", (call, _) -> abbreviations(now(call)));
     }

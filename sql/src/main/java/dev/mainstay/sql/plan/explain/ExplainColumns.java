@@ -126,12 +126,30 @@ final class ExplainColumns {
 
     /// Returns a formatter for RETURNING, which reads the written row by attribute number.
     ExplainExpressions returned(Plan.Modify modify) {
-        int[] all = new int[modify.table().columns().size()];
-        for (int i = 0; i < all.length; i++) {
-            all[i] = i + 1;
+        return new ExplainExpressions(
+                catalog,
+                expression ->
+                        expression instanceof Expr.Slot slot && slot.input() == 0
+                                ? written(modify, slot.column())
+                                : over(modify.input(), modify.input()).of(expression));
+    }
+
+    private String written(Plan.Modify modify, int position) {
+        var table = modify.table();
+        if (position == Plan.Modify.actionOffset(table)) {
+            return "MERGE_ACTION()";
         }
-        var written = new Plan.SeqScan(modify.table(), modify.alias(), all, null, modify.cost());
-        return over(written, modify.input());
+        int width = table.columns().size();
+        int ofOld = position - Plan.Modify.oldRowOffset(table);
+        int column = ofOld < 0 ? position : ofOld % (width + 1);
+        int attribute =
+                column < width
+                        ? column + 1
+                        : column == width
+                                ? Expr.Var.TABLE_OID
+                                : Plan.Modify.WRITTEN_SYSTEM_COLUMNS.get(column - width - 1);
+        return stored(
+                table, ofOld < 0 ? modify.alias() : ofOld <= width ? "old" : "new", attribute);
     }
 
     /// Returns the input of a step that changes no column.

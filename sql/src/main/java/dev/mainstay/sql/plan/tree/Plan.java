@@ -392,6 +392,22 @@ public sealed interface Plan {
         /// row, after a place for `tableoid`.
         public static final List<Integer> WRITTEN_SYSTEM_COLUMNS = List.of(-1, -2, -4);
 
+        /// Returns where the old row begins in RETURNING's input 0: behind the written row and its
+        /// system columns. The old row ends with its `tableoid`.
+        public static int oldRowOffset(Relation table) {
+            return table.columns().size() + 1 + WRITTEN_SYSTEM_COLUMNS.size();
+        }
+
+        /// Returns where the new row begins, which has the form of the old row.
+        public static int newRowOffset(Relation table) {
+            return oldRowOffset(table) + table.columns().size() + 1;
+        }
+
+        /// Returns the position of `merge_action()`, which comes last.
+        public static int actionOffset(Relation table) {
+            return newRowOffset(table) + table.columns().size() + 1;
+        }
+
         /// Creates a step for any command but MERGE.
         public Modify(
                 Query.Command command,
@@ -418,7 +434,8 @@ public sealed interface Plan {
     }
 
     /// A WHEN clause of MERGE. `values` are assigned to the attributes `columns`; an INSERT lists
-    /// all attributes. A source row is not matched if the input row has no key.
+    /// all attributes. `isMatched` tells whether the clause applies to input rows with a key.
+    /// Whether they have a source row is part of the condition.
     record MergeStep(
             boolean isMatched,
             Query.Command command,

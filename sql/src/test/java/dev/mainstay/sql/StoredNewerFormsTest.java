@@ -1,0 +1,63 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Stored SQL that release 0.3 could not read waits for the end of an upgrade.
+class StoredNewerFormsTest {
+    private static final String BODY = "create or replace procedure p() begin atomic %s; end";
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final TextClient client = new TextClient();
+    private final Session session = server.open(client);
+
+    @AfterEach
+    void close() {
+        session.close();
+        server.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text).lines().findFirst().orElseThrow();
+    }
+
+    @Test
+    void aNewerForm_isStoredOnlyAfterTheUpgrade() {
+        var merge = "merge into t using (select 1) on true when ";
+        var definitions =
+                List.of(
+                        "alter table t alter u set default uuidv7()",
+                        "alter table t add check (to_bin(k) <> '')",
+                        "create index on t (to_oct(k))",
+                        "create view a as select any_value(k) from t",
+                        "create view b as select now() at local",
+                        "create policy own on t using (system_user is null)",
+                        "create domain d as uuid default uuidv4()",
+                        "create function f(u uuid = uuidv7()) returns int return 1",
+                        "create function g() returns uuid return uuidv7()",
+                        BODY.formatted("delete from t returning old.k"),
+                        BODY.formatted(merge + "not matched by source then delete"),
+                        BODY.formatted(merge + "matched then delete returning k"));
+        replica.setFormat(3);
+        ask("create table t (k int, u uuid)");
+        assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).startsWith("! 55000"));
+        replica.setFormat(4);
+        assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).doesNotStartWith("!"));
+    }
+
+    @Test
+    void whatIsStoredInAnOlderForm_needsNoUpgrade() {
+        replica.setFormat(3);
+        ask("create function uuidv7() returns int return 7");
+        ask("create view v as select uuidv7(), * from (select 0x10 as system_user)");
+        assertThat(ask("table v")).isEqualTo("7|16");
+        assertThat(ask("select system_user from v")).isEqualTo("16");
+        assertThat(ask("select to_bin(2)")).isEqualTo("10");
+    }
+}
