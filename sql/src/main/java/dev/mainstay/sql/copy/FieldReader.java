@@ -28,7 +28,7 @@ final class FieldReader {
 
     private int length;
 
-    private final byte[] nullText;
+    private final byte @Nullable [] nullText;
     private final byte @Nullable [] defaultText;
 
     /// The fields of the line that hold the marker of the option DEFAULT.
@@ -37,9 +37,13 @@ final class FieldReader {
     FieldReader(CopyOptions options, Charset charset) {
         this.options = options;
         this.charset = charset;
-        nullText = options.nullText().getBytes(charset);
-        defaultText =
-                options.defaultText() == null ? null : options.defaultText().getBytes(charset);
+        nullText = marker(options.nullText(), charset);
+        defaultText = marker(options.defaultText(), charset);
+    }
+
+    /// Returns the bytes of a marker, or null if no data in this encoding can hold it.
+    private static byte @Nullable [] marker(@Nullable String text, Charset charset) {
+        return text != null && charset.newEncoder().canEncode(text) ? text.getBytes(charset) : null;
     }
 
     /// Returns the fields of a line. The list is valid until the next call.
@@ -88,15 +92,16 @@ final class FieldReader {
 
     /// Returns whether the next field is the marker of NULL or of DEFAULT, and notes the latter.
     private boolean takeMarker(byte[] line, int from, int to) {
-        if (defaultText != null && matches(defaultText, line, from, to)) {
+        if (matches(defaultText, line, from, to)) {
             defaults.set(fields.size());
             return true;
         }
         return matches(nullText, line, from, to);
     }
 
-    private static boolean matches(byte[] marker, byte[] line, int from, int to) {
-        return to - from == marker.length
+    private static boolean matches(byte @Nullable [] marker, byte[] line, int from, int to) {
+        return marker != null
+                && to - from == marker.length
                 && Arrays.equals(marker, 0, marker.length, line, from, to);
     }
 

@@ -64,6 +64,12 @@ class CopyFormatsTest {
     }
 
     @Test
+    void aNullMarker_matchesOnlyItsOwnCharacters() {
+        assertThat(read("(null 'ж')", "1\tж\t?\n")).isEqualTo("[1, null, ?]");
+        assertThat(read("(null 'ж', encoding 'latin1')", "1\ta\t?\n")).isEqualTo("[1, a, ?]");
+    }
+
+    @Test
     void aFileInAnotherEncoding_isReadRight_orRefusedWithTheCause() {
         var file = "a,b,c\r\n1,x,y\r\n";
         assertThat(read("(format csv, header match)", "\uFEFF" + file)).isEqualTo("[1, x, y]");
