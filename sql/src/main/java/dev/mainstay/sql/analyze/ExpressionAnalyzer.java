@@ -65,6 +65,7 @@ final class ExpressionAnalyzer {
             case Expression.CaseExpr choice -> ConditionalAnalyzer.analyze(scope, choice);
             case Expression.CoalesceExpr coalesce -> ConditionalAnalyzer.analyze(scope, coalesce);
             case Expression.MinMaxExpr minMax -> ConditionalAnalyzer.analyze(scope, minMax);
+            case Expression.SqlJson json -> SqlJsonAnalyzer.analyze(scope, json);
             case Expression.NullTest test -> nullTest(scope, test);
             case Expression.BooleanTest test -> booleanTest(scope, test);
             case Expression.AArrayExpr array -> ArrayAndFieldAnalyzer.array(scope, array);

@@ -6,10 +6,12 @@ import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableRef.Alias;
 import dev.mainstay.sql.ast.TableRef.RangeFunction;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.SqlJsonCalls;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +117,11 @@ final class FromFunctionAnalyzer {
     }
 
     private void add(Expression written, List<ColumnDef> columns) {
-        var call = ExpressionAnalyzer.analyze(scope, written, ExpressionKind.FROM_FUNCTION);
+        int before = names.size();
+        var call =
+                written instanceof Expression.SqlJson table && table.form() == SqlJsonForm.TABLE
+                        ? JsonTableAnalyzer.analyze(scope, table, this::add)
+                        : ExpressionAnalyzer.analyze(scope, written, ExpressionKind.FROM_FUNCTION);
         ExprTree.each(
                 call,
                 argument -> {
@@ -130,7 +136,13 @@ final class FromFunctionAnalyzer {
             call = TargetListAnalyzer.asText(scope, call);
         }
         calls.add(call);
-        int before = names.size();
+        if (SqlJsonCalls.form(call) != SqlJsonForm.TABLE) {
+            addColumns(call, written, columns);
+        }
+        widths.add(names.size() - before);
+    }
+
+    private void addColumns(Expr call, Expression written, List<ColumnDef> columns) {
         var fields =
                 call.type() == Oids.RECORD || scope.analysis.types.isComposite(call.type())
                         ? RowFieldLookup.of(scope, call)
@@ -151,7 +163,6 @@ final class FromFunctionAnalyzer {
             checkType(call, written);
             add(scalarName(written, call), call.type(), call.typmod());
         }
-        widths.add(names.size() - before);
     }
 
     private void checkType(Expr call, Expression written) {

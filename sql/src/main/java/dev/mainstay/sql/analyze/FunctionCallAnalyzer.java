@@ -70,10 +70,11 @@ final class FunctionCallAnalyzer {
             case Found.Missing() -> {
                 var field = fieldCall(scope, call, arguments, names);
                 field = field == null ? ReturningAnalyzer.mergeAction(scope, call) : field;
-                if (field == null) {
+                var other = field != null ? field : SqlJsonAnalyzer.ofCall(scope, call, arguments);
+                if (other == null) {
                     throw CallChecks.missing(scope, call, arguments, names).at(location);
                 }
-                yield field;
+                yield other;
             }
         };
     }
@@ -264,7 +265,7 @@ final class FunctionCallAnalyzer {
         }
     }
 
-    private static Expr call(QueryScope scope, Resolved call, boolean hasNames) {
+    static Expr call(QueryScope scope, Resolved call, boolean hasNames) {
         var written = call.written();
         var procedure = call.procedure();
         if (written.equals(scope.analysis.procedureCall)) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.SqlJsonCalls;
 
 /// Tells whether an analyzed expression depends on more than its operands. PostgreSQL's counterpart
 /// is `contain_mutable_functions`.
@@ -30,7 +31,8 @@ public final class Mutability {
                         part ->
                                 function(part) != 0
                                         && volatility(function(part)) != Volatility.IMMUTABLE
-                                        && !isFixedText(part))
+                                        && !isFixedText(part)
+                                        && !SqlJsonCalls.isImmutable(part))
                 && !ExprTree.contains(expression, this::isStableRowComparison)
                 && !ExprTree.contains(expression, part -> part instanceof Expr.SqlValue);
     }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.Expression.AExprKind;
 import dev.mainstay.sql.ast.Expression.AIndirection;
 import dev.mainstay.sql.ast.Expression.Indirection;
 import dev.mainstay.sql.ast.Expression.SubLinkType;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -62,6 +63,8 @@ public final class ResultColumnNames {
                         : inner;
             }
             case Expression.CollateClause collate -> find(collate.arg(), analyzed);
+            case Expression.SqlJson json when json.form() != SqlJsonForm.IS_JSON ->
+                    strong(json.form().functionName());
             case Expression.GroupingFunc _ -> strong("grouping");
             case Expression.SubLink link -> subquery(link, analyzed);
             case Expression.CaseExpr choice -> {

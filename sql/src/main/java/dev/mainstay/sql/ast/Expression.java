@@ -2,6 +2,7 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.kind.Copyable;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -238,6 +239,11 @@ public sealed interface Expression {
 
     /// An item of GROUP BY that stands for several groupings.
     record GroupingSet(GroupingSetKind kind, List<Expression> content, int location)
+            implements Expression {}
+
+    /// A form of SQL/JSON. Its `args` are the values, with keys and values in turn for an object;
+    /// the document and the path of a query; or a path with the columns of JSON_TABLE.
+    record SqlJson(SqlJsonForm form, List<Expression> args, JsonClauses clauses, int location)
             implements Expression {}
 
     enum XmlExprOp {

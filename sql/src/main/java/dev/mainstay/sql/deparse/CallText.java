@@ -3,6 +3,8 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.SqlJsonCalls;
+import dev.mainstay.sql.query.SqlJsonSyntax;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,10 @@ final class CallText {
     private CallText() {}
 
     static void function(SqlWriter out, Expr.FunctionCall call) {
+        if (SqlJsonCalls.form(call) != null) {
+            SqlJsonSyntax.write(new SqlJsonText(out.requireNewerSql()), call);
+            return;
+        }
         var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         var arguments = call.arguments();
         if (call.form() == Expr.Form.SQL_SYNTAX && SpecialFormText.write(out, call, procedure)) {

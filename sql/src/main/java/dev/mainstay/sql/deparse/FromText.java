@@ -2,11 +2,14 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.SqlJsonCalls;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +99,11 @@ final class FromText {
             }
         }
         var columns = level.columns().list(number);
+        if (entry instanceof RangeEntry.Function e && isPlainJsonTable(e, columns)) {
+            var name = String.valueOf(level.table(number));
+            out.add(name.equals("json_table") ? "" : " " + IdentifierQuoting.quote(name));
+            return;
+        }
         if (isNamed || !columns.isEmpty()) {
             out.add(" ").name(String.valueOf(level.table(number)));
         }
@@ -104,6 +112,13 @@ final class FromText {
         } else {
             aliases(number);
         }
+    }
+
+    /// Returns true for a JSON_TABLE whose columns need no aliases.
+    private boolean isPlainJsonTable(RangeEntry.Function entry, List<String> columns) {
+        return !out.style.isExact()
+                && SqlJsonCalls.form(entry.calls().getFirst()) == SqlJsonForm.TABLE
+                && columns.equals(entry.ownNames());
     }
 
     private void aliases(int entry) {
@@ -131,6 +146,7 @@ final class FromText {
     /// definition list.
     private boolean isUndefined(Expr call) {
         return call.type() == Oids.RECORD
+                && SqlJsonCalls.form(call) == null
                 && call instanceof Expr.FunctionCall function
                 && ProcedureCatalog.get(out.catalog(), function.function()).allTypes().isEmpty();
     }
@@ -191,7 +207,9 @@ final class FromText {
     /// Returns whether the grammar takes the expression's text where it wants a function call.
     static boolean looksLikeCall(Expr expression) {
         return switch (expression) {
-            case Expr.FunctionCall _ -> CastNode.of(expression) == null;
+            case Expr.FunctionCall _ ->
+                    CastNode.of(expression) == null
+                            && SqlJsonCalls.form(expression) != SqlJsonForm.IS_JSON;
             case Expr.Coalesce _, Expr.MinMax _, Expr.SqlValue _ -> true;
             case Expr.OperatorCall e -> e.kind() == OperatorForm.NULLIF;
             default -> false;

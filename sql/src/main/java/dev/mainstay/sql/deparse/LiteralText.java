@@ -5,6 +5,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
+import java.util.regex.Pattern;
 
 /// Writes constants.
 final class LiteralText {
@@ -17,6 +18,10 @@ final class LiteralText {
         ALWAYS
     }
 
+    /// The methods of jsonpath that PostgreSQL 15 lacks.
+    private static final Pattern NEWER_METHODS =
+            Pattern.compile("\\.(bigint|boolean|date|decimal|integer|number|string|time\\w*)\\(");
+
     private LiteralText() {}
 
     static void write(SqlWriter out, Expr.Const constant, Label label) {
@@ -27,6 +32,9 @@ final class LiteralText {
         } else {
             var text = text(out, constant.type(), value);
             isPlain = isPlain(constant, text);
+            if (constant.type() == Oids.JSONPATH && NEWER_METHODS.matcher(text).find()) {
+                out.requireNewerSql();
+            }
             if (constant.type() == Oids.BOOL) {
                 out.add(text.equals("t") ? "true" : "false");
             } else if (isPlain && constant.type() != Oids.UNKNOWN) {

@@ -1,10 +1,12 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.BoolKind;
 import dev.mainstay.sql.query.Expr.Form;
 import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.query.SqlJsonCalls;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which operands need no parentheses in the pretty style. PostgreSQL: `isSimpleNode`.
@@ -18,7 +20,10 @@ final class Parenthesization {
             case Expr.Subscript _, Expr.ArrayOf _, Expr.Row _, Expr.Coalesce _ -> true;
             case Expr.MinMax _, Expr.SqlValue _, Expr.NextValue _, Expr.Case _ -> true;
             case Expr.AggregateCall _, Expr.Grouping _, Expr.WindowCall _ -> true;
-            case Expr.FunctionCall _ -> true;
+            case Expr.FunctionCall e ->
+                    SqlJsonCalls.form(e) != SqlJsonForm.IS_JSON
+                            || parent instanceof Expr.Bool
+                            || isEnclosing(parent);
             case Expr.Field _ -> !(parent instanceof Expr.Field);
             case Expr.Relabel e -> isSimple(e.argument(), e);
             case Expr.CoerceViaText e -> isSimple(e.argument(), e);

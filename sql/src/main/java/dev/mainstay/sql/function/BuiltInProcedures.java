@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
@@ -42,6 +43,9 @@ public final class BuiltInProcedures {
 
         addCast(BuiltInCasts.INT4_TO_OID, "oid", Oids.INT4, Oids.OID, "int4tooid");
         addCast(BuiltInCasts.OID_TO_INT4, "int4", Oids.OID, Oids.INT4, "oidtoint4");
+        for (var form : SqlJsonForm.values()) {
+            nameless.put(form.oid(), procedure(form));
+        }
     }
 
     private void add(Seed.Row row) {
@@ -70,6 +74,27 @@ public final class BuiltInProcedures {
                         List.of(),
                         to,
                         source));
+    }
+
+    /// Returns the function behind a form of SQL/JSON. Each call has types of its own.
+    private static Procedure procedure(SqlJsonForm form) {
+        boolean isTable = form == SqlJsonForm.TABLE;
+        return new Procedure(
+                form.oid(),
+                PG_CATALOG,
+                form.functionName(),
+                RoutineKind.FUNCTION,
+                false,
+                isTable,
+                Volatility.STABLE,
+                Oids.ANY,
+                List.of(Oids.ANY),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                isTable ? Oids.RECORD : Oids.ANY,
+                form.source());
     }
 
     public static @Nullable Procedure of(int oid) {

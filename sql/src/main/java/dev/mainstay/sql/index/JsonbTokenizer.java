@@ -174,7 +174,7 @@ record JsonbTokenizer(boolean hasKeys) implements Tokenizer {
                         place = every == JsonPath.Every.KEY ? Place.ANY : place;
                 case JsonPath.Levels _ -> place = Place.ANY;
                 case JsonPath.Elements _ -> {}
-                case JsonPath.Method _, JsonPath.DateTime _ -> place = null;
+                case JsonPath.Method _, JsonPath.DateTime _, JsonPath.Conversion _ -> place = null;
             }
         }
         return place;

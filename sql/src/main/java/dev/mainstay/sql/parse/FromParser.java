@@ -281,6 +281,9 @@ final class FromParser {
     }
 
     private static TableRef function(Tokens t, boolean isLateral) {
+        if (JsonTableParser.isStart(t)) {
+            return JsonTableParser.read(t, isLateral);
+        }
         var functions = new ArrayList<RowsFromItem>();
         var isRowsFrom = t.is(ROWS, FROM);
         if (isRowsFrom) {
@@ -316,7 +319,8 @@ final class FromParser {
     /// Parses a call without WITHIN GROUP, FILTER or OVER.
     static Expression call(Tokens t) {
         var location = t.location();
-        var special = SpecialFormParser.read(t);
+        var json = SqlJsonParser.call(t, false);
+        var special = json != null ? json : SpecialFormParser.read(t);
         return special != null
                 ? special
                 : FunctionCallParser.application(t, NameParser.function(t), location);

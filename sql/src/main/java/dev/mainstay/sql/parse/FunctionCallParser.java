@@ -48,7 +48,11 @@ final class FunctionCallParser {
     /// Parses a call of `name`, starting at the parenthesis; or a typed literal such as `name(1)
     /// '…'`.
     static Expression call(Tokens t, List<String> name, int location) {
-        var call = application(t, name, location);
+        return rest(t, application(t, name, location));
+    }
+
+    /// Parses what may follow the arguments of a call.
+    static Expression rest(Tokens t, FuncCall call) {
         if (t.is(SCONST)) {
             return literal(t, call);
         }
@@ -120,7 +124,7 @@ final class FunctionCallParser {
     }
 
     /// Returns the oid that stored SQL has in a comment before the arguments of a call, or 0.
-    private static int boundOid(Tokens t) {
+    static int boundOid(Tokens t) {
         var gap = t.gapBefore();
         if (gap.isEmpty()) {
             return 0;
@@ -138,7 +142,7 @@ final class FunctionCallParser {
         return args;
     }
 
-    private static Expression argument(Tokens t) {
+    static Expression argument(Tokens t) {
         var next = t.peek(1);
         if (next == EQUALS_GREATER || next == COLON_EQUALS) {
             var location = t.location();
@@ -149,7 +153,7 @@ final class FunctionCallParser {
         return ExpressionParser.any(t);
     }
 
-    private static FuncCall qualified(Tokens t, FuncCall call) {
+    static FuncCall qualified(Tokens t, FuncCall call) {
         var order = call.aggOrder();
         var isWithin = false;
         if (t.is(WITHIN)) {

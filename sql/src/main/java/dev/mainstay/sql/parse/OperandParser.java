@@ -37,7 +37,10 @@ final class OperandParser {
     static Expression read(Tokens t, boolean isRestricted) {
         var location = t.location();
         return switch (t.peek()) {
-            case IDENT -> named(t);
+            case IDENT -> {
+                var json = SqlJsonParser.call(t, true);
+                yield json != null ? json : named(t);
+            }
             case ICONST -> integer(Integer.parseInt(t.take()), location);
             case FCONST -> new AConst(new FloatValue(t.take()), location);
             case SCONST -> string(t.take(), location);

@@ -80,6 +80,10 @@ final class PredicateParser {
         if (t.accept(NULL)) {
             return new NullTest(left, isNot, location);
         }
+        if (JsonClauseParser.acceptWord(t, "json")) {
+            var test = SqlJsonParser.predicate(t, left);
+            return isNot ? ExpressionParser.not(test, test.location()) : test;
+        }
         var args = new ArrayList<Expression>();
         args.add(left);
         if (FunctionCallParser.isNormalForm(t.peek())) {

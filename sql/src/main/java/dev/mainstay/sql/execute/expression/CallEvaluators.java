@@ -12,6 +12,7 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.function.RoutineCalls;
+import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.query.Expr;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Calls of functions and operators.
@@ -38,12 +40,27 @@ final class CallEvaluators {
                     .at(call.location());
         }
         var arguments = compiler.compile(call.arguments());
+        var form = SqlJsonForm.of(call.function());
+        if (form != null && form.hasDefaults()) {
+            defer(arguments, SqlJsonForm.ON_EMPTY);
+            defer(arguments, SqlJsonForm.ON_ERROR);
+        }
         var types = types(call.arguments(), compiler);
         if (call.isVariadic() && procedure.variadic() == Oids.ANY) {
             return general(procedure, compiler.call(types, call.type(), true), arguments, compiler);
         }
         var site = Evaluators.withCollation(compiler.call(types, call.type()), call.arguments());
         return call(procedure, site, arguments, compiler);
+    }
+
+    /// Passes an argument as a [Supplier] unless it is a constant, so that the function decides
+    /// whether to evaluate it.
+    private static void defer(Evaluator[] arguments, int index) {
+        var argument = arguments[index];
+        if (!(argument instanceof ConstantEvaluator)) {
+            arguments[index] =
+                    (left, right) -> (Supplier<@Nullable Object>) () -> argument.value(left, right);
+        }
     }
 
     static Evaluator operator(Expr.OperatorCall call, ExpressionCompiler compiler) {

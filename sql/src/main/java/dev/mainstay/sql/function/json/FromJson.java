@@ -77,11 +77,11 @@ final class FromJson {
     /// Converts the JSON for one field to the field's type.
     ///
     /// @param present the field's previous value: a nested row keeps the fields that the JSON lacks
-    private @Nullable Object value(
+    @Nullable Object value(
             JsonSource source,
             PgType declared,
             int typmod,
-            String place,
+            @Nullable String place,
             @Nullable Object present) {
         if (declared.kind() != TypeKind.DOMAIN) {
             return plain(source, declared, typmod, place, present);
@@ -91,7 +91,11 @@ final class FromJson {
     }
 
     private @Nullable Object plain(
-            JsonSource source, PgType type, int typmod, String place, @Nullable Object present) {
+            JsonSource source,
+            PgType type,
+            int typmod,
+            @Nullable String place,
+            @Nullable Object present) {
         Interrupts.check();
         if (source.kind() == Kind.NULL) {
             return null;
@@ -114,7 +118,7 @@ final class FromJson {
         };
     }
 
-    private Object array(JsonSource source, PgType type, int typmod, String place) {
+    private Object array(JsonSource source, PgType type, int typmod, @Nullable String place) {
         if (source.kind() != Kind.ARRAY) {
             throw SqlErrors.invalidText("expected JSON array").withHint(place);
         }
@@ -156,7 +160,7 @@ final class FromJson {
             PgType type,
             int typmod,
             List<@Nullable Object> values,
-            String place) {
+            @Nullable String place) {
         var elements = array.elements();
         if (elements.size() != lengths[dimension]) {
             throw SqlErrors.invalidText("malformed JSON array")

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Aggregate;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Json;
@@ -16,22 +17,32 @@ import dev.mainstay.sql.type.json.JsonWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The aggregates that build JSON, such as `json_agg`.
+/// The aggregates that build JSON, such as `json_agg`. The strict ones skip NULL values.
 final class JsonAggregates {
 
-    private static final int JSON_AGG = 3175;
-    private static final int JSON_OBJECT_AGG = 3197;
-    private static final int JSONB_AGG = 3267;
-    private static final int JSONB_OBJECT_AGG = 3270;
     private static final long VALUE_BYTES = 64;
 
     private JsonAggregates() {}
 
     static void register(Builtins builtins) {
-        builtins.aggregate(JSON_AGG, TextArray::new)
-                .aggregate(JSON_OBJECT_AGG, TextObject::new)
-                .aggregate(JSONB_AGG, ValueArray::new)
-                .aggregate(JSONB_OBJECT_AGG, ValueObject::new);
+        for (boolean isStrict : new boolean[] {false, true}) {
+            var strict = isStrict ? "_strict" : "";
+            builtins.aggregate(oid("json_agg" + strict), call -> new TextArray(call, isStrict))
+                    .aggregate(oid("jsonb_agg" + strict), call -> new ValueArray(call, isStrict));
+            for (boolean isUnique : new boolean[] {false, true}) {
+                var name = "_object_agg" + (isUnique ? "_unique" : "") + strict;
+                builtins.aggregate(
+                                oid("json" + name),
+                                call -> new TextObject(call, isStrict, isUnique))
+                        .aggregate(
+                                oid("jsonb" + name),
+                                call -> new ValueObject(call, isStrict, isUnique));
+            }
+        }
+    }
+
+    private static int oid(String name) {
+        return BuiltInProcedures.named(name).getFirst().oid();
     }
 
     private static SqlException noName() {
@@ -66,8 +77,10 @@ final class JsonAggregates {
 
         private final CallSite call;
         private final ToJsonText writer;
+        private final boolean isStrict;
 
-        TextArray(CallSite call) {
+        TextArray(CallSite call, boolean isStrict) {
+            this.isStrict = isStrict;
             this.call = call;
             writer = new ToJsonText(call);
         }
@@ -78,7 +91,11 @@ final class JsonAggregates {
             var value = arguments[0];
             if (out.isEmpty()) {
                 out.append('[');
-            } else {
+            }
+            if (value == null && isStrict) {
+                return;
+            }
+            if (out.length() > 1) {
                 boolean isContainer = value instanceof PgRecord || value instanceof PgArray;
                 out.append(isContainer ? ", \n " : ", ");
             }
@@ -100,8 +117,12 @@ final class JsonAggregates {
 
         private final CallSite call;
         private final ToJsonText writer;
+        private final boolean isStrict;
+        private final ObjectKeyCheck unique;
 
-        TextObject(CallSite call) {
+        TextObject(CallSite call, boolean isStrict, boolean isUnique) {
+            this.isStrict = isStrict;
+            unique = new ObjectKeyCheck(isUnique, true);
             this.call = call;
             writer = new ToJsonText(call);
         }
@@ -113,8 +134,13 @@ final class JsonAggregates {
                 throw noName();
             }
             var out = writer.out();
-            out.append(out.isEmpty() ? "{ " : ", ");
-            JsonWriter.quote(out, ToJsonText.key(key, call.argumentType(0), call));
+            out.append(out.isEmpty() ? "{ " : "");
+            var name = ToJsonText.key(key, call.argumentType(0), call);
+            unique.add(name);
+            if (arguments[1] == null && isStrict) {
+                return;
+            }
+            JsonWriter.quote(out.append(out.length() > 2 ? ", " : ""), name);
             out.append(" : ");
             writer.append(arguments[1], call.argumentType(1), false);
         }
@@ -126,7 +152,7 @@ final class JsonAggregates {
 
         @Override
         public long bytes() {
-            return writer.out().length();
+            return writer.out().length() + unique.bytes();
         }
     }
 
@@ -135,13 +161,20 @@ final class JsonAggregates {
         private final CallSite call;
         private final List<Json> values = new CheckedList<>();
         private long bytes;
+        private final boolean isStrict;
+        private boolean hasRows;
 
-        ValueArray(CallSite call) {
+        ValueArray(CallSite call, boolean isStrict) {
+            this.isStrict = isStrict;
             this.call = call;
         }
 
         @Override
         public void add(@Nullable Object[] arguments) {
+            hasRows = true;
+            if (arguments[0] == null && isStrict) {
+                return;
+            }
             var value = ToJson.of(arguments[0], call.argumentType(0), call);
             bytes += sizeOf(value);
             ValueLimit.check(bytes);
@@ -150,7 +183,7 @@ final class JsonAggregates {
 
         @Override
         public @Nullable Object result() {
-            return values.isEmpty() ? null : new Json.Array(values.toArray(Json[]::new));
+            return !hasRows ? null : new Json.Array(values.toArray(Json[]::new));
         }
 
         @Override
@@ -165,8 +198,13 @@ final class JsonAggregates {
         private final List<String> keys = new CheckedList<>();
         private final List<Json> values = new CheckedList<>();
         private long bytes;
+        private final boolean isStrict;
+        private final ObjectKeyCheck unique;
+        private boolean hasRows;
 
-        ValueObject(CallSite call) {
+        ValueObject(CallSite call, boolean isStrict, boolean isUnique) {
+            this.isStrict = isStrict;
+            unique = new ObjectKeyCheck(isUnique, false);
             this.call = call;
         }
 
@@ -176,7 +214,13 @@ final class JsonAggregates {
             if (key == null) {
                 throw noName();
             }
-            keys.add(ToJsonText.key(key, call.argumentType(0), call));
+            hasRows = true;
+            var name = ToJsonText.key(key, call.argumentType(0), call);
+            unique.add(name);
+            if (arguments[1] == null && isStrict) {
+                return;
+            }
+            keys.add(name);
             var value = ToJson.of(arguments[1], call.argumentType(1), call);
             bytes += VALUE_BYTES + keys.getLast().length() + sizeOf(value);
             ValueLimit.check(bytes);
@@ -185,12 +229,12 @@ final class JsonAggregates {
 
         @Override
         public @Nullable Object result() {
-            return keys.isEmpty() ? null : JsonReader.members(keys, values);
+            return !hasRows ? null : JsonReader.members(keys, values);
         }
 
         @Override
         public long bytes() {
-            return bytes;
+            return bytes + unique.bytes();
         }
     }
 }

@@ -19,5 +19,8 @@ public final class JsonFunctions {
         JsonRecords.register(builtins);
         HstoreJson.register(builtins);
         PathFunctions.register(builtins);
+        SqlJsonConstructors.register(builtins);
+        SqlJsonQuery.register(builtins);
+        JsonTable.register(builtins);
     }
 }

@@ -30,7 +30,10 @@ final class JsonTextFunctions {
                 .two("json_extract_path_text", (_, a, b) -> path(text(a), array(b), true))
                 .one("json_typeof", (_, a) -> JsonNode.parse(text(a)).kind().toString())
                 .one("json_array_length", (_, a) -> length(JsonNode.parse(text(a))))
-                .one("json_strip_nulls", (_, a) -> stripNulls(text(a)))
+                .one("json_strip_nulls", (_, a) -> stripNulls(text(a), false))
+                .two(
+                        "json_strip_nulls_in_arrays",
+                        (_, a, b) -> stripNulls(text(a), Boolean.TRUE.equals(b)))
                 .rows("json_object_keys", (_, a) -> keys(JsonNode.parse(text(a[0]))))
                 .rows("json_array_elements", (_, a) -> elements(text(a[0]), false))
                 .rows("json_array_elements_text", (_, a) -> elements(text(a[0]), true))
@@ -141,13 +144,14 @@ final class JsonTextFunctions {
                         : "cannot deconstruct an array as an object");
     }
 
-    private static String stripNulls(String input) {
+    private static String stripNulls(String input, boolean inArrays) {
         var out = new StringBuilder();
-        stripNulls(out, JsonNode.parse(input), input);
+        stripNulls(out, JsonNode.parse(input), input, inArrays);
         return out.toString();
     }
 
-    private static void stripNulls(StringBuilder out, JsonNode node, String input) {
+    private static void stripNulls(
+            StringBuilder out, JsonNode node, String input, boolean inArrays) {
         switch (node.kind()) {
             case OBJECT -> {
                 char separator = '{';
@@ -155,16 +159,22 @@ final class JsonTextFunctions {
                     var value = node.values().get(i);
                     if (value.kind() != Kind.NULL) {
                         JsonWriter.quote(out.append(separator), node.keys().get(i));
-                        stripNulls(out.append(':'), value, input);
+                        stripNulls(out.append(':'), value, input, inArrays);
                         separator = ',';
                     }
                 }
                 out.append(separator == '{' ? "{}" : "}");
             }
             case ARRAY -> {
-                out.append('[');
-                for (int i = 0; i < node.values().size(); i++) {
-                    stripNulls(i == 0 ? out : out.append(','), node.values().get(i), input);
+                int start = out.append('[').length();
+                for (var value : node.values()) {
+                    if (!inArrays || value.kind() != Kind.NULL) {
+                        stripNulls(
+                                out.length() == start ? out : out.append(','),
+                                value,
+                                input,
+                                inArrays);
+                    }
                 }
                 out.append(']');
             }

@@ -34,7 +34,8 @@ final class JsonbChanges {
                 .two(
                         "jsonb_delete_path",
                         (_, a, b) -> PathChange.apply(Kind.DELETE, json(a), array(b), null))
-                .one("jsonb_strip_nulls", (_, a) -> stripNulls(json(a)))
+                .one("jsonb_strip_nulls", (_, a) -> stripNulls(json(a), false))
+                .two("jsonb_strip_nulls_in_arrays", (_, a, b) -> stripNulls(json(a), bool(b)))
                 .many("jsonb_set", (_, a) -> set(json(a[0]), array(a[1]), json(a[2]), bool(a[3])))
                 .many(
                         "jsonb_insert",
@@ -152,7 +153,7 @@ final class JsonbChanges {
                 : new Json.Array(PathChange.removed(array.elements(), place));
     }
 
-    private static Json stripNulls(Json value) {
+    private static Json stripNulls(Json value, boolean inArrays) {
         return switch (value) {
             case Json.Members members -> {
                 var keys = new CheckedList<String>();
@@ -162,7 +163,7 @@ final class JsonbChanges {
                     var next = all.next();
                     if (!(next instanceof Json.Null)) {
                         keys.add(key);
-                        values.add(stripNulls(next));
+                        values.add(stripNulls(next, inArrays));
                     }
                 }
                 yield JsonReader.members(keys, values);
@@ -170,7 +171,8 @@ final class JsonbChanges {
             case Json.Array array ->
                     new Json.Array(
                             Arrays.stream(array.elements())
-                                    .map(JsonbChanges::stripNulls)
+                                    .filter(next -> !inArrays || !(next instanceof Json.Null))
+                                    .map(next -> stripNulls(next, inArrays))
                                     .toArray(Json[]::new));
             case Json.Null _, Json.Bool _, Json.Numeral _, Json.Text _ -> value;
         };

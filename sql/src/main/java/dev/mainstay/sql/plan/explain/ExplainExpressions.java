@@ -7,6 +7,7 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.CastCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.SqlJsonCalls;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -35,6 +36,8 @@ final class ExplainExpressions {
             case Expr.Param e -> e.isExecution() ? names.apply(e) : "$" + e.number();
             case Expr.Const e -> constant(e);
             case Expr.Var e -> "column" + e.attribute();
+            case Expr.FunctionCall e when SqlJsonCalls.form(e) != null ->
+                    ExplainSqlJson.of(e, this, catalog);
             case Expr.FunctionCall e -> call(e);
             case Expr.OperatorCall e -> operator(e);
             case Expr.ScalarArrayCall e ->

@@ -34,11 +34,25 @@ final class DateTimeOrder {
         return codec.compare(cast(x, common, run), cast(y, common, run));
     }
 
-    private static boolean isTime(int type) {
+    static boolean isTime(int type) {
         return type == Oids.TIME || type == Oids.TIMETZ;
     }
 
-    private static Object cast(StandardDateTime moment, int type, PathExecution run) {
+    /// Throws unless a conversion may use the session's time zone.
+    static void requireZone(int from, int type, PathExecution run) {
+        if (!run.usesZone) {
+            throw SqlErrors.notSupported(
+                            "cannot convert value from "
+                                    + Types.get(from).name()
+                                    + " to "
+                                    + Types.get(type).name()
+                                    + " without time zone usage")
+                    .withHint("Use *_tz() function for time zone support.");
+        }
+    }
+
+    /// Converts a date or time without an offset to a wider type.
+    static Object cast(StandardDateTime moment, int type, PathExecution run) {
         if (moment.type() == type) {
             return moment.value();
         }
@@ -49,15 +63,7 @@ final class DateTimeOrder {
         if (type == Oids.TIMESTAMP) {
             return local;
         }
-        if (!run.usesZone) {
-            throw SqlErrors.notSupported(
-                            "cannot convert value from "
-                                    + Types.get(moment.type()).name()
-                                    + " to "
-                                    + Types.get(type).name()
-                                    + " without time zone usage")
-                    .withHint("Use *_tz() function for time zone support.");
-        }
+        requireZone(moment.type(), type, run);
         var formats = run.call.env().formats();
         Zone zone = formats.timeZone();
         if (type == Oids.TIMESTAMPTZ) {

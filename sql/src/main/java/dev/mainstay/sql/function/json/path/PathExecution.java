@@ -9,8 +9,10 @@ import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.json.path.JsonPath;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
+import dev.mainstay.sql.type.json.path.JsonPath.Conversion;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One evaluation of a path over a value. Items go to a [Sink] as they are found, so an existence
@@ -36,6 +38,9 @@ final class PathExecution {
     private final PathMethods methods = new PathMethods(this);
 
     private @Nullable PathItem current;
+
+    /// The variables that are dates or times, which `variables` has as strings.
+    private Map<String, PathItem> times = Map.of();
 
     /// The value relative to which `keyvalue()` currently computes object ids, and that value's own
     /// id.
@@ -63,6 +68,11 @@ final class PathExecution {
         this.variables = variables == null ? null : (Json.Members) searched(variables, path);
         this.usesZone = usesZone;
         this.call = call;
+    }
+
+    PathExecution withTimes(Map<String, PathItem> variables) {
+        times = variables;
+        return this;
     }
 
     private static Json searched(Json value, JsonPath path) {
@@ -96,7 +106,8 @@ final class PathExecution {
             case Literal literal -> sink.add(PathItem.of(literal.value()));
             case Variable variable -> {
                 var value = variable(variable.name());
-                yield inside(variables == null ? value : variables, 1, PathItem.of(value), sink);
+                var item = times.getOrDefault(variable.name(), PathItem.of(value));
+                yield inside(variables == null ? value : variables, 1, item, sink);
             }
             case Place place when place == Place.ROOT && root instanceof PathItem.Value(var json) ->
                     inside(json, 0, root, sink);
@@ -247,6 +258,7 @@ final class PathExecution {
             case Levels levels -> levels(levels, item, next);
             case Filter filter -> !isTrue(filter.predicate(), item) || next.add(item);
             case Method method -> methods.apply(method, item, next);
+            case Conversion method -> next.add(new PathConversions(method, this).apply(item));
             case DateTime dateTime -> next.add(methods.dateTime(dateTime, item));
         };
     }

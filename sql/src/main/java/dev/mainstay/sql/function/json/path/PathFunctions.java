@@ -148,7 +148,7 @@ public final class PathFunctions {
     }
 
     /// Converts an item to JSON. Dates and times become strings with their original offset.
-    private static Json json(PathItem item) {
+    static Json json(PathItem item) {
         return switch (item) {
             case PathItem.Value(var json) -> BinaryJson.keep(json);
             case PathItem.DateTime(var moment) -> {

@@ -16,6 +16,7 @@ import dev.mainstay.sql.type.json.path.JsonPath.Method;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// The methods of path items, as `.size()`.
 final class PathMethods {
@@ -143,6 +144,18 @@ final class PathMethods {
         return true;
     }
 
+    /// Reads a date or time in any of the ISO formats, or returns null.
+    static @Nullable StandardDateTime recognized(String text) {
+        for (var known : TEMPLATES) {
+            try {
+                return StandardDateTime.parse(text, known);
+            } catch (SqlException _) {
+                // The next template may fit.
+            }
+        }
+        return null;
+    }
+
     PathItem dateTime(DateTime dateTime, PathItem item) {
         if (!(item instanceof PathItem.Value(Json.Text(var text)))) {
             throw PathErrors.method(
@@ -154,12 +167,9 @@ final class PathMethods {
         if (template != null) {
             return new PathItem.DateTime(StandardDateTime.parse(text, template));
         }
-        for (var known : TEMPLATES) {
-            try {
-                return new PathItem.DateTime(StandardDateTime.parse(text, known));
-            } catch (SqlException _) {
-                // The next template may fit.
-            }
+        var moment = recognized(text);
+        if (moment != null) {
+            return new PathItem.DateTime(moment);
         }
         throw new SqlException(
                         SqlState.INVALID_ARGUMENT_FOR_SQL_JSON_DATETIME_FUNCTION,

@@ -2,6 +2,7 @@ package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.type.Json;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -167,6 +168,34 @@ public final class JsonPath {
         CEILING,
         DOUBLE,
         KEYVALUE
+    }
+
+    /// A method that converts to an SQL type, such as `.decimal(5, 2)`.
+    public record Conversion(Target target, List<Integer> arguments) implements Step {
+
+        public enum Target {
+            BIGINT(0),
+            BOOLEAN(0),
+            DATE(0),
+            DECIMAL(2),
+            INTEGER(0),
+            NUMBER(0),
+            STRING(0),
+            TIME(1),
+            TIME_TZ(1),
+            TIMESTAMP(1),
+            TIMESTAMP_TZ(1);
+
+            final int maxArguments;
+
+            Target(int maxArguments) {
+                this.maxArguments = maxArguments;
+            }
+        }
+
+        public String name() {
+            return target.name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /// `.datetime("template")`.

@@ -368,7 +368,7 @@ final class PathParser {
                 return method;
             }
         }
-        throw lexer.syntaxError();
+        return ConversionParser.read(lexer, lower);
     }
 
     private Step levels() {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.type.json.path;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.json.JsonWriter;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
+import dev.mainstay.sql.type.json.path.JsonPath.Conversion;
 import java.util.Locale;
 
 /// Writes a jsonpath as PostgreSQL does, with quoted keys and with parentheses around operator
@@ -110,6 +111,14 @@ final class PathWriter {
             case Filter filter -> bracketed("?(", filter.predicate(), ")");
             case Method method ->
                     out.append('.').append(method.name().toLowerCase(Locale.ROOT)).append("()");
+            case Conversion method -> {
+                var arguments = method.arguments().stream().map(String::valueOf).toList();
+                out.append('.')
+                        .append(method.name())
+                        .append('(')
+                        .append(String.join(",", arguments))
+                        .append(')');
+            }
             case DateTime dateTime -> {
                 out.append(".datetime(");
                 var template = dateTime.template();
