@@ -72,7 +72,7 @@ public final class CatalogKeys {
     }
 
     /// Returns whether the key of an object or of a name is the same in all databases.
-    static boolean isShared(Key key) {
+    public static boolean isShared(Key key) {
         var bytes = key.bytes();
         return switch (bytes[bytes[1] == CatalogPrefix.NAME ? 2 : 1]) {
             case CatalogPrefix.DATABASE, CatalogPrefix.ROLE, CatalogPrefix.SUBSCRIPTION -> true;

@@ -16,6 +16,11 @@ public record DefaultGrants(int role, int namespace, AclKind kind, List<Grants.G
         return CatalogKeys.object(CatalogPrefix.DEFAULT_GRANTS, role, namespace, letter());
     }
 
+    /// Returns the oid that `pg_default_acl` shows.
+    public int oid() {
+        return DerivedOids.columnDefault(role ^ namespace, letter());
+    }
+
     /// Returns the kind as it is stored and as `pg_default_acl` shows it. Only the letter for
     /// sequences differs from that of [AclKind].
     public char letter() {

@@ -2,7 +2,12 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TypeNames;
+import dev.mainstay.sql.type.Types;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -14,18 +19,66 @@ final class CodecFunctions {
     private static final Set<String> POLYMORPHIC_INPUT =
             Set.of("array_in", "record_in", "enum_in", "range_in", "multirange_in", "domain_in");
 
+    /// The pseudo-types whose values can be printed. Those of the polymorphic ones cannot be read.
+    private static final Set<String> WITH_VALUES =
+            Set.of(
+                    "record",
+                    "cstring",
+                    "unknown",
+                    "void",
+                    "anyarray",
+                    "anycompatiblearray",
+                    "anyenum",
+                    "anyrange",
+                    "anycompatiblerange",
+                    "anymultirange",
+                    "anycompatiblemultirange");
+
+    private static final List<Integer> WITH_MODIFIERS =
+            List.of(
+                    Oids.BIT,
+                    Oids.BPCHAR,
+                    Oids.INTERVAL,
+                    Oids.NUMERIC,
+                    Oids.TIME,
+                    Oids.TIMESTAMP,
+                    Oids.TIMESTAMPTZ,
+                    Oids.TIMETZ,
+                    Oids.VARBIT,
+                    Oids.VARCHAR);
+
     private CodecFunctions() {}
+
+    /// Returns what follows a type's name in `format_type`, such as `(3) with time zone`.
+    private static String modifiers(PgType type, int typmod) {
+        return TypeNames.format(type, typmod).replaceFirst("^[a-z\"]+( varying)?", "");
+    }
 
     static void register(Builtins builtins) {
         var known = new HashSet<String>(POLYMORPHIC_INPUT);
+        for (int oid : WITH_MODIFIERS) {
+            var type = Types.get(oid);
+            builtins.one(
+                    type.name() + "typmodout",
+                    (_, typmod) -> modifiers(type, StrictArguments.int4(typmod)));
+        }
+        builtins.one(
+                        "enum_out",
+                        (call, a) -> call.format(call.argumentType(0), Objects.requireNonNull(a)))
+                .one(
+                        "enum_send",
+                        (call, a) ->
+                                Bytes.wrap(
+                                        call.argumentType(0)
+                                                .codec()
+                                                .encode(Objects.requireNonNull(a))));
         for (var row : Seed.of("pg_type").rows()) {
-            boolean isPseudo =
-                    row.letter("typtype") == 'p' && !row.text("typname").equals("record");
-            if (isPseudo) {
+            boolean isPseudo = row.letter("typtype") == 'p';
+            if (isPseudo && !WITH_VALUES.contains(row.text("typname"))) {
                 continue;
             }
             var input = row.text("typinput");
-            if (known.add(input)) {
+            if (!input.startsWith("any") && known.add(input)) {
                 builtins.many(
                         input,
                         (call, a) -> {

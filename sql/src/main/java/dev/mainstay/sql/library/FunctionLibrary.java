@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.cluster.SlotFunctions;
 import dev.mainstay.sql.function.cluster.UndoProcedures;
 import dev.mainstay.sql.function.extension.CitextFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
+import dev.mainstay.sql.function.extension.DistanceFunctions;
 import dev.mainstay.sql.function.extension.FloatVectorFunctions;
 import dev.mainstay.sql.function.extension.HstoreFunctions;
 import dev.mainstay.sql.function.extension.PasswordFunctions;
@@ -35,6 +36,7 @@ public final class FunctionLibrary implements Builtins.Library {
         ControlFunctions.register(builtins);
         CitextFunctions.register(builtins);
         DigestFunctions.register(builtins);
+        DistanceFunctions.register(builtins);
         HstoreFunctions.register(builtins);
         PasswordFunctions.register(builtins);
         TrigramFunctions.register(builtins);

@@ -70,6 +70,14 @@ final class AttributeTable {
         }
     }
 
+    /// Returns whether a column has a row in `pg_attrdef`. The store fills some columns of `ha.kv`,
+    /// whose descriptors have an expression only so that statements cannot set them.
+    static boolean showsDefault(Relation relation, Column column) {
+        return column.defaultText() != null
+                && !column.isDropped()
+                && relation.oid() != BuiltInObjects.ETCD_KEYS;
+    }
+
     static String name(Column column) {
         return column.isDropped()
                 ? "........pg.dropped." + column.number() + "........"
@@ -142,10 +150,10 @@ final class AttributeTable {
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
         var missing = column.isDropped() ? null : column.missing();
         cells.flag(column.isNotNull())
-                .flag(column.defaultText() != null)
+                .flag(showsDefault(relation, column))
                 .flag(missing != null)
                 .letter(column.identity().letter())
-                .letter(column.isGenerated() ? 's' : 0)
+                .letter(column.isGenerated() && showsDefault(relation, column) ? 's' : 0)
                 .flag(column.isDropped())
                 .flag(!relation.inheritance().inheritedOnly().contains(column.number()))
                 .int4(

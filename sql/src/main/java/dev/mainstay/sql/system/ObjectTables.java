@@ -5,7 +5,6 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
-import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -203,10 +202,7 @@ final class ObjectTables {
             if (object instanceof DefaultGrants grants) {
                 request.add(
                         new SystemRowBuilder(5)
-                                .oid(
-                                        DerivedOids.columnDefault(
-                                                grants.role() ^ grants.namespace(),
-                                                grants.letter()))
+                                .oid(grants.oid())
                                 .oid(grants.role())
                                 .oid(grants.namespace())
                                 .letter(grants.letter())

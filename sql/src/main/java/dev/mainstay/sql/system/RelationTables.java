@@ -244,7 +244,7 @@ final class RelationTables {
                 2,
                 (relation, _) -> {
                     for (var column : relation.columns()) {
-                        if (column.defaultText() != null && !column.isDropped()) {
+                        if (AttributeTable.showsDefault(relation, column)) {
                             request.add(
                                     new SystemRowBuilder(4)
                                             .oid(

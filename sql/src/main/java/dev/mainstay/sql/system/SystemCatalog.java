@@ -76,6 +76,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_db_role_setting", ObjectTables::settings);
         tables.put("pg_default_acl", ObjectTables::defaultGrants);
         addCached(tables, "pg_depend", ObjectDependencies::read, "objid", "refobjid");
+        tables.put("pg_shdepend", RoleDependencies.table());
         addCached(tables, "pg_init_privs", ExtensionTables::initialPrivileges, "objoid");
         tables.put("pg_extension", ExtensionTables::installed);
         tables.put("pg_available_extensions", ExtensionTables::available);

@@ -37,13 +37,12 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.RelationKind;
-import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.system.RoleDependencies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// ALTER … OWNER TO and REASSIGN OWNED, and the list of what depends on a role.
 public final class OwnershipDdl {
@@ -85,9 +84,9 @@ public final class OwnershipDdl {
                         .filter(policy -> policy.roles().contains(role))
                         .forEach(policy -> add(catalog, owned, "target of ", policy.address()));
             }
-            var address = ownedBy(role, object);
-            if (address != null) {
-                add(catalog, owned, "owner of ", address);
+            var ownership = RoleDependencies.ownership(object);
+            if (ownership != null && ownership.owner() == role) {
+                add(catalog, owned, "owner of ", ownership.object());
             }
             switch (object) {
                 case Grants g when g.list().stream().anyMatch(x -> x.grantee() == role) ->
@@ -105,28 +104,6 @@ public final class OwnershipDdl {
         }
         defaults.addAll(0, owned.values());
         return defaults;
-    }
-
-    /// Returns an object's address if a role owns the object, else null.
-    private static @Nullable ObjectAddress ownedBy(int role, CatalogObject object) {
-        return switch (object) {
-            case PgDatabase d when d.owner() == role ->
-                    new ObjectAddress(BuiltInObjects.CLASS_DATABASE, d.oid(), 0);
-            case Extension e when e.owner() == role ->
-                    new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);
-            case UserOperator o when o.owner() == role -> o.address();
-            case Collation c when c.owner() == role -> c.address();
-            case Publication p when p.owner() == role -> PublicationDdl.address(p);
-            case TextSearchObject s when s.owner() == role -> s.address();
-            case Subscription s when s.owner() == role -> SubscriptionDdl.address(s);
-            case Relation r when r.owner() == role -> ObjectDependencies.relation(r.oid(), 0);
-            case Namespace n when n.owner() == role ->
-                    new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, n.oid(), 0);
-            case Routine f when f.owner() == role -> ObjectDependencies.procedure(f.oid());
-            case UserType t when t.owner() == role ->
-                    new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0);
-            default -> null;
-        };
     }
 
     /// Adds a line for an object. Ownership hides the owner's own privileges.

@@ -37,6 +37,13 @@ final class TransitionFunctions {
                             type + "_avg_accum_inv",
                             (_, state, value) -> added(state, -1, -integer(value)));
         }
+        builtins.two(
+                "int8_sum",
+                (_, sum, value) ->
+                        value == null
+                                ? sum
+                                : Numeric.of(int8(value))
+                                        .add(sum == null ? Numeric.ZERO : (Numeric) sum));
         builtins.two("int4_avg_combine", (_, a, b) -> added(a, part(b, 0), part(b, 1)))
                 .one(
                         "int8_avg",

@@ -17,6 +17,7 @@ public final class MoneyFunctions {
 
     public static void register(Builtins builtins) {
         builtins.two("cash_pl", (_, a, b) -> add(int8(a), int8(b)))
+                .one("cash_words", (_, a) -> MoneyWords.of(int8(a)))
                 .two("cash_mi", (_, a, b) -> subtract(int8(a), int8(b)))
                 .two("cash_div_cash", (_, a, b) -> ratio((double) int8(a), (double) int8(b)))
                 .two("cashlarger", (_, a, b) -> Math.max(int8(a), int8(b)))

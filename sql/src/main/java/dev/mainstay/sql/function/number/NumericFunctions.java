@@ -27,6 +27,7 @@ public final class NumericFunctions {
     private NumericFunctions() {}
 
     public static void register(Builtins builtins) {
+        NumberInRange.register(builtins);
         builtins.two("numeric_add", (_, a, b) -> numeric(a).add(numeric(b)))
                 .two("numeric_sub", (_, a, b) -> numeric(a).subtract(numeric(b)))
                 .two("numeric_mul", (_, a, b) -> numeric(a).multiply(numeric(b)))

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function.range;
 
+import static dev.mainstay.sql.function.StrictArguments.numeric;
+import static dev.mainstay.sql.function.StrictArguments.real;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlErrors;
@@ -7,12 +9,14 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.type.Floats;
 import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRange.Bound;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.RangeOrder;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,16 @@ public final class RangeFunctions {
         for (var source : new String[] {"range_intersect", "range_intersect_agg_transfn"}) {
             builtins.two(source, (call, a, b) -> order(call, 0).intersection(range(a), range(b)));
         }
+        for (var type : List.of("int4", "int8", "date")) {
+            // Every range is made canonical when it is built.
+            builtins.one(type + "range_canonical", (_, a) -> a)
+                    .two(type + "range_subdiff", (_, a, b) -> real(a) - real(b));
+        }
+        builtins.two(
+                        "numrange_subdiff",
+                        (_, a, b) -> Floats.toDouble(numeric(a).subtract(numeric(b))))
+                .two("tsrange_subdiff", (_, a, b) -> (real(a) - real(b)) / 1e6)
+                .two("tstzrange_subdiff", (_, a, b) -> (real(a) - real(b)) / 1e6);
         RangeComparisons.register(builtins);
         MultirangeFunctions.register(builtins);
     }

@@ -12,6 +12,10 @@ public final class CatalogFunctions {
         ColumnTypeFunctions.register(builtins);
         IndexMethodFunctions.register(builtins);
         AmcheckFunctions.register(builtins);
+        BackendFunctions.register(builtins);
+        InstallationFunctions.register(builtins);
+        ObjectIdentities.register(builtins);
+        ViewFunctions.register(builtins);
         DefinitionFunctions.register(builtins);
         CollationFunctions.register(builtins);
         CommentFunctions.register(builtins);

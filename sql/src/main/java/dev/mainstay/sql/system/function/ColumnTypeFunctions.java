@@ -2,12 +2,15 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
 import dev.mainstay.sql.type.Types;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The helper functions of `information_schema`, which describe a type and typmod in the SQL
@@ -30,7 +33,15 @@ final class ColumnTypeFunctions {
     }
 
     static void register(Builtins builtins) {
-        builtins.two("#13209", ColumnTypeFunctions::indexPosition);
+        builtins.two("#13209", ColumnTypeFunctions::indexPosition)
+                .two(
+                        "#13210",
+                        (call, column, type) ->
+                                underlying(call, column, "atttypid", type, "typbasetype"))
+                .two(
+                        "#13211",
+                        (call, column, type) ->
+                                underlying(call, column, "atttypmod", type, "typtypmod"));
         add(builtins, 13212, ColumnTypeFunctions::length);
         add(builtins, 13213, ColumnTypeFunctions::bytes);
         add(builtins, 13215, ColumnTypeFunctions::precision);
@@ -45,6 +56,27 @@ final class ColumnTypeFunctions {
                 "#" + oid,
                 (_, type, typmod) ->
                         detail.of(oid(type), typmod instanceof Integer number ? number : -1));
+    }
+
+    /// Returns a field of a `pg_type` row if the type is a domain, else one of a `pg_attribute`
+    /// row.
+    private static @Nullable Object underlying(
+            CallSite call,
+            @Nullable Object column,
+            String ofColumn,
+            @Nullable Object type,
+            String ofDomain) {
+        return "d".equals(field(call, type, "pg_type", "typtype"))
+                ? field(call, type, "pg_type", ofDomain)
+                : field(call, column, "pg_attribute", ofColumn);
+    }
+
+    private static @Nullable Object field(
+            CallSite call, @Nullable Object row, String table, String name) {
+        var relation =
+                Objects.requireNonNull(
+                        call.env().catalog().relation(BuiltInObjects.PG_CATALOG, table));
+        return StrictArguments.row(row).fields()[relation.requireColumn(name).number() - 1];
     }
 
     /// Returns a column's position in an index, from 1.

@@ -18,12 +18,17 @@ import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueLimit;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// `has_table_privilege` and its relatives. Each has six forms: the role is the current one, a name
 /// or an oid, and the object is a name or an oid.
 final class PrivilegeFunctions {
+
+    /// Any setting. No privileges can be granted on one.
+    private static final Target PARAMETER =
+            new Target(0, 0, 0, AclKind.PARAMETER, BuiltInObjects.SUPERUSER, List.of());
 
     private PrivilegeFunctions() {}
 
@@ -50,6 +55,13 @@ final class PrivilegeFunctions {
                 "tablespace",
                 AclKind.TABLESPACE,
                 (_, t) -> new Target(0, oid(t), 0, AclKind.TABLESPACE, 10));
+        register(builtins, "server", AclKind.FOREIGN_SERVER, absent("server"));
+        register(
+                builtins,
+                "foreign_data_wrapper",
+                AclKind.FOREIGN_WRAPPER,
+                absent("foreign-data wrapper"));
+        register(builtins, "parameter", AclKind.PARAMETER, (_, _) -> PARAMETER);
         builtins.many("has_any_column_privilege_name", (call, a) -> any(call, null, a))
                 .many("has_any_column_privilege_id", (call, a) -> any(call, null, a));
         for (var user : new String[] {"name", "id"}) {
@@ -64,7 +76,7 @@ final class PrivilegeFunctions {
                 }
                 builtins.many(
                         "pg_has_role_" + user + "_" + table,
-                        (call, a) -> role(call, user(call, a[0]), a[1], a[2]));
+                        (call, a) -> role(call, member(call, a[0]), a[1], a[2]));
             }
             for (var column : new String[] {"name", "attnum"}) {
                 builtins.many(
@@ -93,7 +105,23 @@ final class PrivilegeFunctions {
         }
     }
 
+    /// Returns the finder for a kind of object that cannot be created.
+    private static Finder absent(String kind) {
+        return (_, object) -> {
+            if (object instanceof Long) {
+                return null;
+            }
+            throw SqlErrors.undefinedObject(kind + " \"" + object + "\" does not exist");
+        };
+    }
+
+    /// Returns the role whose privileges are asked for. The name `public` stands for PUBLIC.
     private static Role user(CallSite call, @Nullable Object user) {
+        return "public".equals(user) ? RolePrivileges.unknownRole(0) : member(call, user);
+    }
+
+    /// Returns the role with this name or oid, or the current role for null.
+    private static Role member(CallSite call, @Nullable Object user) {
         var catalog = call.env().catalog();
         Object name =
                 user != null
@@ -288,7 +316,7 @@ final class PrivilegeFunctions {
 
     private static Object role(
             CallSite call, Role role, @Nullable Object other, @Nullable Object how) {
-        int wanted = user(call, other).oid();
+        int wanted = member(call, other).oid();
         var rights = new RolePrivileges(call.env().catalog(), role);
         for (var part : ValueLimit.split(String.valueOf(how), ",")) {
             var name = part.strip().toUpperCase(Locale.ROOT);

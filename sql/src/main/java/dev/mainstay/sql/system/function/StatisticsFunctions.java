@@ -1,25 +1,14 @@
 package dev.mainstay.sql.system.function;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
-import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
-import dev.mainstay.sql.function.Procedure;
-import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
-import dev.mainstay.sql.type.Oids;
-import dev.mainstay.sql.type.PgArray;
-import dev.mainstay.sql.type.PgRecord;
-import dev.mainstay.sql.type.Types;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The `pg_stat_get_*` functions. PostgreSQL builds its statistics views from them; here most of
-/// them read the views.
+/// them read the views. Those that return rows are in [ViewFunctions] and [BackendFunctions].
 final class StatisticsFunctions {
 
     private static final String DATABASE = "pg_stat_get_db_";
@@ -50,11 +39,8 @@ final class StatisticsFunctions {
     private StatisticsFunctions() {}
 
     static void register(Builtins builtins) {
-        builtins.rows("pg_stat_get_wal_senders", (call, _) -> all(call, "pg_stat_replication"))
-                .zero("pg_stat_get_wal_receiver", StatisticsFunctions::receiver)
-                .rows("pg_lock_status", (call, _) -> all(call, "pg_locks"))
-                .rows("pg_stat_get_activity", StatisticsFunctions::activity)
-                .zero("pg_stat_clear_snapshot", _ -> "")
+        builtins.zero("pg_stat_clear_snapshot", _ -> "")
+                .zero("pg_stat_get_snapshot_timestamp", _ -> null)
                 .zero("pg_stat_force_next_flush", _ -> "")
                 .zero("pg_stat_reset", call -> reset(call, "pg_stat_reset", 0))
                 .one(
@@ -63,14 +49,21 @@ final class StatisticsFunctions {
                                 reset(
                                         call,
                                         "pg_stat_reset_single_table_counters",
-                                        ((Number) Objects.requireNonNull(oid)).intValue()))
-                .one("pg_blocking_pids", StatisticsFunctions::blockers);
+                                        ((Number) Objects.requireNonNull(oid)).intValue()));
+        // Calls are not counted, as in PostgreSQL with `track_functions = none`.
+        for (var name : List.of("calls", "self_time", "total_time")) {
+            builtins.one("pg_stat_get_function_" + name, (_, _) -> null)
+                    .one("pg_stat_get_xact_function_" + name, (_, _) -> null);
+        }
         registerOfTables(builtins);
         registerOfAutovacuum(builtins);
         WRITER.forEach((function, column) ->
                 builtins.zero(
                         "pg_stat_get_" + function,
-                        call -> read(call, "pg_stat_bgwriter").getFirst().get(column)));
+                        call ->
+                                ViewFunctions.read(call, "pg_stat_bgwriter")
+                                        .getFirst()
+                                        .get(column)));
         for (var procedure : BuiltInProcedures.all()) {
             if (procedure.source().startsWith(DATABASE)) {
                 var column = column(procedure.source().substring(DATABASE.length()));
@@ -112,6 +105,9 @@ final class StatisticsFunctions {
         for (var name :
                 List.of("dead_tuples", "tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
             builtins.one("pg_stat_get_" + name, (_, _) -> 0L);
+        }
+        for (var name : List.of("tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
+            builtins.one("pg_stat_get_xact_" + name, (_, _) -> 0L);
         }
     }
 
@@ -174,97 +170,14 @@ final class StatisticsFunctions {
         };
     }
 
-    private static List<Map<String, @Nullable Object>> read(CallSite call, String view) {
-        var env = call.env();
-        Relation relation =
-                Objects.requireNonNull(env.catalog().relation(BuiltInObjects.PG_CATALOG, view));
-        var found = new CheckedList<Map<String, @Nullable Object>>();
-        env.engine()
-                .systemTables()
-                .rows(relation.oid(), Map.of())
-                .forEachRemaining(row -> {
-                    var named = new HashMap<String, @Nullable Object>();
-                    for (var column : relation.columns()) {
-                        named.put(column.name(), row[column.number() - 1]);
-                    }
-                    found.add(named);
-                });
-        return found;
-    }
-
     private static @Nullable Object ofDatabase(CallSite call, @Nullable Object oid, String column) {
         var view = column.startsWith("confl_") ? "pg_stat_database_conflicts" : "pg_stat_database";
-        for (Map<String, @Nullable Object> row : read(call, view)) {
+        for (Map<String, @Nullable Object> row : ViewFunctions.read(call, view)) {
             if (Objects.equals(row.get("datid"), oid)) {
                 return row.get(column);
             }
         }
         return column.equals("numbackends") ? (Object) 0 : null;
-    }
-
-    /// Builds a row from the values that the function's OUT parameters name.
-    private static PgRecord row(Procedure function, Map<String, @Nullable Object> values) {
-        var types = new CheckedList<Integer>();
-        var fields = new CheckedList<@Nullable Object>();
-        for (int i = 0; i < function.modes().size(); i++) {
-            if (function.modes().get(i) == ParameterMode.OUT) {
-                types.add(function.allTypes().get(i));
-                fields.add(values.get(function.names().get(i)));
-            }
-        }
-        return ResultValues.row(
-                types.stream().mapToInt(Integer::intValue).toArray(), fields.toArray());
-    }
-
-    private static Iterator<@Nullable Object> rows(
-            String function, List<Map<String, @Nullable Object>> found) {
-        var procedure = BuiltInProcedures.named(function).getFirst();
-        var rows = new CheckedList<@Nullable Object>();
-        for (Map<String, @Nullable Object> values : found) {
-            rows.add(row(procedure, values));
-        }
-        return rows.iterator();
-    }
-
-    private static Iterator<@Nullable Object> all(CallSite call, String view) {
-        var function = view.equals("pg_locks") ? "pg_lock_status" : "pg_stat_get_wal_senders";
-        return rows(function, read(call, view));
-    }
-
-    /// Returns one row even if there is no receiver, as PostgreSQL does.
-    private static Object receiver(CallSite call) {
-        var found = read(call, "pg_stat_wal_receiver");
-        return row(
-                BuiltInProcedures.named("pg_stat_get_wal_receiver").getFirst(),
-                found.isEmpty() ? Map.of() : found.getFirst());
-    }
-
-    private static Iterator<@Nullable Object> activity(
-            CallSite call, @Nullable Object[] arguments) {
-        var process = arguments[0];
-        var encryption = new HashMap<@Nullable Object, Map<String, @Nullable Object>>();
-        read(call, "pg_stat_ssl").forEach(row -> encryption.put(row.get("pid"), row));
-        var found = new CheckedList<Map<String, @Nullable Object>>();
-        for (Map<String, @Nullable Object> row : read(call, "pg_stat_activity")) {
-            if (process == null || process.equals(row.get("pid"))) {
-                var tls = encryption.getOrDefault(row.get("pid"), Map.of());
-                row.put("ssl", tls.get("ssl"));
-                row.put("sslversion", tls.get("version"));
-                row.put("sslcipher", tls.get("cipher"));
-                row.put("sslbits", tls.get("bits"));
-                row.put("gss_auth", false);
-                row.put("gss_enc", false);
-                found.add(row);
-            }
-        }
-        return rows("pg_stat_get_activity", found);
-    }
-
-    private static Object blockers(CallSite call, @Nullable Object process) {
-        int id = process instanceof Integer known ? known : 0;
-        @Nullable Object[] found =
-                call.env().session().backends().blockers(id).toArray(new @Nullable Object[0]);
-        return PgArray.of(Types.get(Oids.INT4), found);
     }
 
     /// Resets this node's counters of one relation or, with 0, of the current database.

@@ -1,0 +1,101 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.seed.Seed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Checks that every function that `pg_proc` lists is implemented, or is named as missing in the
+/// manual, or cannot be called from SQL in PostgreSQL either.
+class ListedFunctionsTest {
+
+    private static final Map<Integer, String> TYPES =
+            Seed.of("pg_type").rows().stream()
+                    .collect(Collectors.toMap(row -> row.oid("oid"), row -> row.text("typname")));
+
+    /// The types that the manual names as missing: XML and geometry.
+    private static final Set<String> MISSING_TYPES =
+            Set.of("xml", "point", "lseg", "path", "box", "polygon", "line", "circle");
+
+    /// No SQL expression has a value of these types, so only the server calls their functions.
+    private static final Pattern INTERNAL_TYPES =
+            Pattern.compile("internal|(event_)?trigger|.*_handler|pg_ddl_command|gbtreekey.*");
+
+    /// PostgreSQL refuses a call of these from SQL: they read or print a pseudo-type, or belong to
+    /// initdb, pg_upgrade, or the script of an extension.
+    private static final Pattern REFUSED =
+            Pattern.compile(
+                    "any[a-z]*_(in|out)|shell_(in|out)|binary_upgrade_.*"
+                            + "|pg_stop_making_pinned_objects|pg_extension_config_dump");
+
+    private static final List<Procedure> LISTED =
+            Seed.of("pg_proc").rows().stream()
+                    .map(row -> BuiltInProcedures.get(row.oid("oid")))
+                    .toList();
+
+    @Test
+    void everyFunction_isImplemented_orNamedAsMissing_orInternal() throws IOException {
+        var missing = namedAsMissing();
+
+        var unexplained =
+                LISTED.stream()
+                        .filter(function -> !isImplemented(function) && !isInternal(function))
+                        .filter(function -> types(function).noneMatch(MISSING_TYPES::contains))
+                        .map(Procedure::name)
+                        .filter(name -> missing.stream().noneMatch(name::matches));
+
+        assertThat(unexplained).isEmpty();
+    }
+
+    @Test
+    void everyFunctionThatTheManualNamesAsMissing_isListedAndNotImplemented() throws IOException {
+        assertThat(namedAsMissing())
+                .isNotEmpty()
+                .allMatch(pattern ->
+                        LISTED.stream()
+                                .anyMatch(
+                                        one -> !isImplemented(one) && one.name().matches(pattern)));
+    }
+
+    /// Returns the names in the manual's table as regular expressions.
+    private static List<String> namedAsMissing() throws IOException {
+        return Files.readAllLines(Path.of("../docs/reference/sql.md")).stream()
+                .dropWhile(line -> !line.equals("### Missing functions"))
+                .dropWhile(line -> !line.startsWith("|"))
+                .takeWhile(line -> line.startsWith("|"))
+                .flatMap(line -> Pattern.compile("`([^`]+)`").matcher(line).results())
+                .map(name -> name.group(1).replace("*", ".*"))
+                .toList();
+    }
+
+    /// The executor itself computes window functions and hypothetical-set aggregates.
+    private static boolean isImplemented(Procedure function) {
+        return function.implementation() != null
+                || Builtins.aggregate(function.oid()) != null
+                || BuiltInProcedures.named(function.name()).stream()
+                        .anyMatch(other -> other.kind() == RoutineKind.WINDOW);
+    }
+
+    private static boolean isInternal(Procedure function) {
+        return types(function).anyMatch(INTERNAL_TYPES.asMatchPredicate())
+                || REFUSED.matcher(function.name()).matches();
+    }
+
+    private static Stream<String> types(Procedure function) {
+        return Stream.concat(function.argumentTypes().stream(), Stream.of(function.returnType()))
+                .map(oid -> TYPES.getOrDefault(oid, ""));
+    }
+}
