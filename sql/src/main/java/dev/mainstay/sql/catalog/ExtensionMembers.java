@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// the extension's schema, so every look-up by name must ask [#namespace].
 public final class ExtensionMembers {
 
+    /// The oid of `pg_am`.
+    public static final int CLASS_ACCESS_METHOD = 2601;
+
     private static final Map<String, Integer> OIDS = new HashMap<>();
     private static final Map<Integer, Member> BY_OID = new HashMap<>();
     private static final Map<Integer, List<Member>> BY_EXTENSION = new HashMap<>();
@@ -39,6 +42,7 @@ public final class ExtensionMembers {
         load("pg_cast", BuiltInObjects.CLASS_CAST);
         load("pg_opfamily", BuiltInObjects.CLASS_OPERATOR_FAMILY);
         load("pg_opclass", BuiltInObjects.CLASS_OPERATOR_CLASS);
+        load("pg_am", CLASS_ACCESS_METHOD);
         load("pg_ts_template", 3764);
         load("pg_ts_dict", BuiltInObjects.CLASS_TS_DICTIONARY);
     }

@@ -231,6 +231,7 @@ public final class ObjectDescriptions {
         var row = member.row();
         int namespace = ExtensionMembers.namespace(oid, 0, catalog);
         return switch (member.catalog()) {
+            case ExtensionMembers.CLASS_ACCESS_METHOD -> "access method " + row.text("amname");
             case BuiltInObjects.CLASS_CAST -> cast(row.oid("castsource"), row.oid("casttarget"));
             case BuiltInObjects.CLASS_OPERATOR_CLASS ->
                     "operator class "
