@@ -56,6 +56,12 @@ class RandomIndexMethodsTest {
                                     + "b"),
                     Map.entry("text", "‹word›;‹word› ‹word›;‹word›-‹word›‹word› ‹word›;"),
                     Map.entry("key", "a;b;c"),
+                    Map.entry("label", "a;a;ab;a-;ü;" + "l".repeat(46) + ";" + "l".repeat(47)),
+                    Map.entry("path", "‹label›;‹label›.‹label›;‹label›.‹path›;‹path›.a;a.a"),
+                    Map.entry(
+                            "lquery",
+                            "‹path›;‹path›.*;‹label›|‹label›.*{1,2};‹label›.!a.*;‹label›.A@*.*;"
+                                    + "‹label›.a{,1}.‹label›"),
                     Map.entry("scalar", "1;1.0;2;null;true;\"a\";\"b\";\"1\""),
                     Map.entry(
                             "json",
@@ -100,6 +106,11 @@ class RandomIndexMethodsTest {
             "v like '%‹word›%';v ilike '‹word›_‹word›%';v ~ '‹regex›';v ~* '‹regex›';v % ‹V›;‹V› <%"
                     + " v;v %>> ‹V›;v = ‹V›";
     private static final String NETWORKS = "v << ‹V›;v <<= ‹V›;v >> ‹V›;v >>= ‹V›;v && ‹V›;v = ‹V›";
+    private static final String PATHS =
+            "'‹path›'::ltree;'‹path›'::ltree;'‹label›'::ltree;''::ltree";
+    private static final String PATH_SEARCHES =
+            "v <@ ‹V›;v @> ‹V›;‹V› @> v;v ‹order› ‹V›;v ~ '‹lquery›';v ? array['‹lquery›',"
+                    + " '‹lquery›']::lquery[]";
     private static final String VECTOR = "'‹word›:1 ‹word›:2A ‹word›:3';'‹word› ‹word›';''";
 
     private static String range(String type, String bound) {
@@ -135,6 +146,12 @@ class RandomIndexMethodsTest {
                             "gin (v)",
                             VECTOR,
                             "v @@ '‹query›'::tsquery;'‹query› & ‹word›:*'::tsquery @@ v"),
+                    new Kind("ltree", "gist (v)", PATHS, PATH_SEARCHES),
+                    new Kind(
+                            "ltree[]",
+                            "gist (v)",
+                            "'{}';'{‹path›}';'{‹path›,‹path›,‹path›}'",
+                            "v <@ '‹path›'::ltree;v ~ '‹lquery›'::lquery;v ? '{‹path›.*,a}'"),
                     new Kind("tsvector", "gist (v)", VECTOR, "v @@ '‹query›'::tsquery"),
                     new Kind("tsquery", "gist (v)", "'‹query›'", "v @> ‹V›;v <@ ‹V›"),
                     new Kind("text", "gin (v gin_trgm_ops)", "'‹text›'", TRIGRAMS),
@@ -251,8 +268,8 @@ class RandomIndexMethodsTest {
             run(
                     session,
                     "create extension pg_trgm; create extension hstore; create extension btree_gin;"
-                            + " create extension btree_gist; set timezone = 'Europe/Berlin'; set"
-                            + " enable_seqscan = off");
+                            + " create extension btree_gist; create extension ltree; set timezone ="
+                            + " 'Europe/Berlin'; set enable_seqscan = off");
             both(session, "create table ‹T› (k int primary key, n int, v " + kind.type + ")");
             both(
                     session,

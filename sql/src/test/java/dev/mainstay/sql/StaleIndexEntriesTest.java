@@ -162,6 +162,8 @@ class StaleIndexEntriesTest {
     @Test
     void amcheck_findsTheEntries_andTheUpgradeRemovesThem_inEveryDatabase() {
         assertThat(ask("create extension amcheck")).startsWith("! 55000");
+        assertThat(ask("create extension ltree")).startsWith("! 55000");
+        assertThat(ask("create extension fuzzystrmatch")).startsWith("! 55000");
         run("create database copy template postgres");
         replica.setFormat(Feature.NEWEST_FORMAT);
         run("create extension amcheck");

@@ -97,6 +97,9 @@ public enum Feature {
     /// The extension `amcheck`, and the grants on its functions.
     AMCHECK(4, "this extension"),
 
+    /// The extensions `ltree` and `fuzzystrmatch`.
+    LTREE(4, "this extension"),
+
     /// A node tells the leader the `deadlock_timeout` of its lock owners.
     DEADLOCK_TIMEOUTS(4, "deadlock_timeout on a follower"),
 

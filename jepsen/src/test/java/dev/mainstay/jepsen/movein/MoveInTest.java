@@ -160,8 +160,8 @@ class MoveInTest {
                         "obstacles",
                         """
                         CREATE ROLE checked PASSWORD 'secret';
-                        CREATE EXTENSION ltree; CREATE EXTENSION pgcrypto;
-                        CREATE TABLE parts (id int PRIMARY KEY, path ltree);
+                        CREATE EXTENSION seg; CREATE EXTENSION pgcrypto;
+                        CREATE TABLE parts (id int PRIMARY KEY, size seg);
                         CREATE TABLE cards (id int PRIMARY KEY,
                             hash bytea DEFAULT digest('', 'md5'),
                             pin bytea DEFAULT pgp_sym_encrypt('', ''));
@@ -186,7 +186,7 @@ class MoveInTest {
 
         assertThat(move.fails())
                 .contains(
-                        "error: extension ltree: ",
+                        "error: extension seg: ",
                         "table public.parts, view public.of_parts",
                         "calls pgp_sym_encrypt()",
                         "warning: policy small on table public.cards: calls ",

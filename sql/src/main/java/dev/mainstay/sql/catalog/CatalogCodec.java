@@ -102,6 +102,7 @@ public final class CatalogCodec {
                                     e.oid() > BuiltInObjects.STATEMENT_STATISTICS)
                             .uses(Feature.AMCHECK, e.oid() == RestrictedFunctions.AMCHECK)
                             .uses(Feature.VECTORS, e.name().equals("vector"))
+                            .uses(Feature.LTREE, e.name().matches("ltree|fuzzystrmatch"))
                             .number(Extension.toStored(e.oid()))
                             .text(e.name())
                             .number(e.namespace())

@@ -33,6 +33,7 @@ public final class HashFunctions {
         {"hashmacaddr", Oids.MACADDR},
         {"hashmacaddr8", Oids.MACADDR8},
         {"hash_array", Oids.INT4_ARRAY},
+        {"hash_ltree", Oids.LTREE},
         {"hash_record", Oids.RECORD},
         {"hstore_hash", Oids.HSTORE},
         {"interval_hash", Oids.INTERVAL},

@@ -16,7 +16,7 @@ public final class PartitionHash {
             Set.of(
                     ("bool char name int2 int4 int8 oid float4 float8 numeric text varchar bpchar"
                          + " bytea uuid date time timetz timestamp timestamptz interval inet cidr"
-                         + " macaddr macaddr8 pg_lsn citext")
+                         + " macaddr macaddr8 pg_lsn citext ltree")
                             .split(" "));
 
     private PartitionHash() {}

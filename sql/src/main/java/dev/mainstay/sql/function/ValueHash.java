@@ -8,6 +8,7 @@ import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Ltree;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.NumericCodec;
 import dev.mainstay.sql.type.Oids;
@@ -66,6 +67,7 @@ record ValueHash(@Nullable Long seed) {
             case Bytes bytes -> bytes(bytes.bytes());
             case UUID uuid -> bytes(type.codec().encode(uuid));
             case Hstore pairs -> bytes(pairs.image());
+            case Ltree path -> path(path);
             case EnumValue label -> int4(label.oid());
             case Inet inet -> inet(inet);
             case PgArray array -> array(array);
@@ -174,6 +176,14 @@ record ValueHash(@Nullable Long seed) {
         long hash = 1;
         for (var element : array.elements()) {
             hash = 31 * hash + (element == null ? 0 : of(array.elementType(), element));
+        }
+        return truncate(hash);
+    }
+
+    private long path(Ltree path) {
+        long hash = path.text().isEmpty() && seed != null ? 1 + seed : 1;
+        for (var label : path.labels()) {
+            hash = 31 * hash + text(label);
         }
         return truncate(hash);
     }

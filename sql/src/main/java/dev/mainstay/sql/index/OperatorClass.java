@@ -181,6 +181,10 @@ public record OperatorClass(
         if (isInverted && input == Oids.HSTORE) {
             return new HstoreTokenizer();
         }
+        if (isInverted && (input == Oids.LTREE || input == Oids.LTREE_ARRAY)) {
+            return new LtreeTokenizer(
+                    new ScalarTokenizer(TokenBytes.encoder(Types.get(Oids.LTREE))));
+        }
         // The class decides how texts compare, as `bpchar_ops` does for a `varchar`.
         return new ScalarTokenizer(
                 TokenBytes.encoder(

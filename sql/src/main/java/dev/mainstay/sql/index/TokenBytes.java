@@ -13,7 +13,7 @@ public final class TokenBytes {
     private static final int KEY_VERSION = 1;
 
     /// A longer key is cut, and followed by its hash.
-    private static final int KEY_BYTES_MAX = 96;
+    static final int KEY_BYTES_MAX = 96;
 
     static final long HASH_SEED = 0xCBF2_9CE4_8422_2325L;
 

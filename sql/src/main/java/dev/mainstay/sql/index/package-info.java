@@ -5,7 +5,7 @@
 /// - Tokens and queries: [TokenIndex], [TokenBytes], [TokenQuery], [TokenSearch].
 /// - Operator classes: [OperatorClass], [Tokenizer], [ScalarTokenizer], [ArrayTokenizer],
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
-///   [HstoreTokenizer].
+///   [HstoreTokenizer], [LtreeTokenizer].
 /// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation],
 ///   [DistanceEstimator].
 /// - Exclusion constraints: [ExclusionLocks].

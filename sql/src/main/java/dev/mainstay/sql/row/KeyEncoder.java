@@ -13,6 +13,7 @@ import dev.mainstay.sql.type.Hstore;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Ltree;
 import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -127,6 +128,7 @@ public interface KeyEncoder {
                     (sink, value) -> sink.int8((Long) value);
             case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value, Collator.C);
             case Oids.HSTORE -> (sink, value) -> sink.raw(((Hstore) value).sortKey());
+            case Oids.LTREE -> (sink, value) -> sink.raw(((Ltree) value).sortKey());
             case Oids.TSVECTOR -> (sink, value) -> sink.raw(((TsVector) value).sortKey());
             case Oids.TSQUERY -> (sink, value) -> sink.raw(((TsQuery) value).sortKey());
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);

@@ -6,13 +6,17 @@ public final class Oids {
     /// The first oid of user-defined objects, PostgreSQL's `FirstNormalObjectId`.
     public static final int FIRST_USER_OID = 16_384;
 
-    /// The types of the extensions of the same names.
+    /// The types of the extensions.
     public static final int CITEXT = 2_000_004_000;
 
     public static final int VECTOR = 2_000_012_000;
     public static final int HALFVEC = 2_000_012_113;
 
     public static final int HSTORE = 2_000_005_000;
+    public static final int LTREE = 2_000_010_000;
+    public static final int LTREE_ARRAY = 2_000_010_003;
+    public static final int LQUERY = 2_000_010_054;
+    public static final int LTXTQUERY = 2_000_010_070;
 
     public static final int BOOL = 16;
     public static final int BYTEA = 17;

@@ -29,6 +29,7 @@ final class ScalarCodecs {
         codecs.add("anyarray_in", new AnyArrayCodec());
         codecs.add("aclitemin", new AclItemCodec());
         codecs.add("hstore_in", new HstoreCodec());
+        LtreeCodec.register(codecs);
         registerTexts(codecs);
         registerOids(codecs);
     }

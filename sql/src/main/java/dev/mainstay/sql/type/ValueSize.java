@@ -35,6 +35,11 @@ public final class ValueSize {
             case PgArray array -> ofParts(array.elements());
             case PgRecord row -> ofParts(row.fields());
             case Hstore pairs -> HEADER + of(pairs.keys()) + of(pairs.values());
+            case Ltree path -> HEADER + of(path.text());
+            case Lquery query -> OTHER + query.items().stream().mapToLong(ValueSize::of).sum();
+            case Lquery.Item item -> OTHER + of(item.choices().toArray());
+            case Ltxtquery query -> OTHER + of(query.postfix()) + of(query.words().toArray());
+            case LabelPattern pattern -> HEADER + of(pattern.word());
             case Json json -> ofJson(json);
             case TsVector vector -> 2 * OTHER + vector.bytes().length + 8L * vector.size();
             case TsQuery query -> (long) OTHER * query.nodes().size() + query.encode().length;

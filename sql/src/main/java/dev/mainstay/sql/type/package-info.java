@@ -36,6 +36,7 @@
 /// | jsonb | [Json] |
 /// | vector, halfvec | [FloatVector] |
 /// | hstore | [Hstore] |
+/// | ltree, lquery, ltxtquery | [Ltree], [Lquery], [Ltxtquery] |
 /// | jsonpath | `json.path.JsonPath` |
 /// | tsvector, tsquery | [TsVector], [TsQuery] |
 /// | arrays, int2vector, oidvector | [PgArray] |

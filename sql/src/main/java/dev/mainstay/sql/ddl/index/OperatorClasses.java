@@ -91,7 +91,7 @@ public final class OperatorClasses {
         var known = OperatorClass.of(operatorClass);
         var name = known.name();
         if (known.method() == IndexMethod.GIST
-                && name.matches("tsvector_ops|gist_(trgm|hstore)_ops")) {
+                && name.matches("tsvector_ops|gist_(trgm|hstore|_?ltree)_ops")) {
             return StorageParameters.SIGNATURE.read(given);
         }
         if (name.endsWith("_bloom_ops")) {

@@ -2,6 +2,8 @@
 ///
 /// - `hstore`: [HstoreFunctions], [HstoreRecords].
 /// - `pgcrypto`: [DigestFunctions], and [PasswordFunctions] with [Bcrypt] and [Md5Crypt].
+/// - `fuzzystrmatch`: [FuzzyMatchFunctions], [Metaphone].
+/// - `ltree`: [LtreeFunctions].
 /// - `pg_trgm`: [TrigramFunctions], and [Trigrams], which indexes use too.
 /// - `vector`: [FloatVectorFunctions], [VectorDistances], [VectorAverage].
 @NullMarked
