@@ -159,6 +159,7 @@ class AutoAnalyzeTest {
                             view,
                             new TableLayout(table, Types::get),
                             _ -> Collator.C,
+                            List.of(),
                             0,
                             100,
                             300);

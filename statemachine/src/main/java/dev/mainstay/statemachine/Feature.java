@@ -122,6 +122,9 @@ public enum Feature {
     /// Stored SQL has a form or calls a built-in function that PostgreSQL 15 lacks.
     NEWER_SQL(4, "SQL of PostgreSQL 16 or later in a stored definition"),
 
+    /// Statistics objects, and what ANALYZE computes for them.
+    EXTENDED_STATISTICS(4, "CREATE STATISTICS"),
+
     /// A database in which case and character classes follow LC_CTYPE.
     CTYPE(4, "LC_CTYPE"),
 

@@ -8,6 +8,7 @@ public enum DdlExpressionKind {
     GENERATED(ExpressionKind.GENERATED),
     INDEX(ExpressionKind.INDEX),
     INDEX_PREDICATE(ExpressionKind.INDEX_PREDICATE),
+    STATISTICS(ExpressionKind.STATISTICS),
     PARTITION_KEY(ExpressionKind.PARTITION),
     PARTITION_BOUND(ExpressionKind.PARTITION_BOUND),
     /// USING of ALTER COLUMN … TYPE.

@@ -35,6 +35,11 @@ enum ExpressionKind {
     TRIGGER_WHEN("WHEN", "trigger WHEN conditions", "trigger WHEN condition", Allowed.NOTHING),
     INDEX("index expression", "index expressions", "index expression", Allowed.NOTHING),
     INDEX_PREDICATE("index predicate", "index predicates", "index predicate", Allowed.NOTHING),
+    STATISTICS(
+            "statistics expression",
+            "statistics expressions",
+            "statistics expression",
+            Allowed.NOTHING),
     TRANSFORM("USING", "transform expressions", "transform expression", Allowed.NOTHING),
     EXECUTE("EXECUTE", "EXECUTE parameters", "EXECUTE parameter", Allowed.NOTHING),
     AS_OF("AS OF", "FOR SYSTEM_TIME", "FOR SYSTEM_TIME", Allowed.NOTHING),

@@ -326,6 +326,21 @@ public sealed interface ObjectStmt extends Statement {
     record AlterDatabaseSetStmt(String dbname, SessionStmt.VariableSetStmt setstmt)
             implements ObjectStmt {}
 
+    /// CREATE STATISTICS.
+    ///
+    /// @param name empty if it is to be generated
+    /// @param keys the columns and expressions
+    record CreateStatsStmt(
+            List<String> name,
+            List<String> kinds,
+            List<Expression> keys,
+            RangeVar relation,
+            boolean ifNotExists)
+            implements ObjectStmt {}
+
+    /// ALTER STATISTICS … SET STATISTICS.
+    record AlterStatsStmt(List<String> name, int target, boolean missingOk) implements ObjectStmt {}
+
     /// CREATE COLLATION; `FROM name` is the option `from`.
     record CreateCollationStmt(List<String> name, List<DefElem> options, boolean ifNotExists)
             implements ObjectStmt {}

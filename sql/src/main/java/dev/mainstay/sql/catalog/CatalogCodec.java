@@ -45,6 +45,7 @@ public final class CatalogCodec {
             case Routine routine -> RoutineCodec.write(to, routine);
             case UserOperator operator -> operator.write(to);
             case UserCast cast -> cast.write(to);
+            case ExtendedStatistics statistics -> statistics.write(to);
             case Publication publication -> PublicationCodec.write(to, publication);
             case PublicationMember member -> PublicationCodec.write(to, member);
             case Subscription subscription -> SubscriptionCodec.write(to, subscription);
@@ -95,7 +96,9 @@ public final class CatalogCodec {
                                             sink.number(index.index())
                                                     .list(
                                                             index.expressions(),
-                                                            CatalogCodec::statistics));
+                                                            CatalogCodec::statistics))
+                            .since(Feature.EXTENDED_STATISTICS)
+                            .list(s.groups(), CatalogCodec::group);
             case Extension e ->
                     to.uses(
                                     Feature.EXTENSION_OBJECTS,
@@ -140,6 +143,7 @@ public final class CatalogCodec {
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
             case CatalogPrefix.OPERATOR -> UserOperator.read(from);
             case CatalogPrefix.CAST -> UserCast.read(from);
+            case CatalogPrefix.EXTENDED_STATISTICS -> ExtendedStatistics.read(from);
             case CatalogPrefix.TEXT_SEARCH -> TextSearchObject.read(from);
             case CatalogPrefix.PUBLICATION -> PublicationCodec.readPublication(from);
             case CatalogPrefix.PUBLICATION_MEMBER -> PublicationCodec.readMember(from);
@@ -226,7 +230,23 @@ public final class CatalogCodec {
                 from.number(),
                 from.int64(),
                 from.int64(),
-                isWhole ? from.list(CatalogCodec::indexStatistics) : from.skipList());
+                isWhole ? from.list(CatalogCodec::indexStatistics) : from.skipList(),
+                isWhole ? from.list(CatalogCodec::group) : from.skipList());
+    }
+
+    private static void group(CatalogFieldWriter to, TableStatistics.Group group) {
+        to.number(group.statistics())
+                .numbers(group.columns())
+                .text(Double.toString(group.distinct()))
+                .list(group.dependencies(), (sink, value) -> sink.text(Double.toString(value)));
+    }
+
+    private static TableStatistics.Group group(CatalogFieldReader from) {
+        return new TableStatistics.Group(
+                from.number(),
+                from.numbers(),
+                Double.parseDouble(from.text()),
+                from.list(source -> Double.parseDouble(source.text())));
     }
 
     private static void statistics(CatalogFieldWriter to, TableStatistics.Column column) {

@@ -187,7 +187,7 @@ final class CatalogContents {
             case Publication _, PublicationMember _, Subscription _ -> {}
             case UserOperator _, UserCast _ -> {}
 
-            case Collation _ -> {}
+            case Collation _, ExtendedStatistics _ -> {}
             case TableStatistics _, TextSearchObject _, Extension _, PgDatabase _ -> {}
         }
     }

@@ -9,6 +9,7 @@ public sealed interface CatalogObject
                 Collation,
                 Comment,
                 DefaultGrants,
+                ExtendedStatistics,
                 Extension,
                 Grants,
                 PgDatabase,

@@ -45,6 +45,10 @@ final class MentionedOids {
                     found.add(cast.oid(), cast.source(), cast.target(), cast.function());
 
             case Collation collation -> found.add(collation.oid(), collation.namespace());
+            case ExtendedStatistics statistics -> {
+                found.add(statistics.oid(), statistics.namespace(), statistics.table());
+                found.add(statistics.references());
+            }
             case Publication publication -> found.add(publication.oid());
             case PublicationMember member -> {
                 found.add(member.oid(), member.publication(), member.object());

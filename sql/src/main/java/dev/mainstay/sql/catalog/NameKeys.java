@@ -27,6 +27,10 @@ final class NameKeys {
             case PgDatabase d -> Set.of(CatalogKeys.name(CatalogPrefix.DATABASE, 0, d.name()));
             case Collation c ->
                     Set.of(CatalogKeys.name(CatalogPrefix.COLLATION, c.namespace(), c.name()));
+            case ExtendedStatistics s ->
+                    Set.of(
+                            CatalogKeys.name(
+                                    CatalogPrefix.EXTENDED_STATISTICS, s.namespace(), s.name()));
             case Publication p -> Set.of(CatalogKeys.name(CatalogPrefix.PUBLICATION, 0, p.name()));
             case Subscription s ->
                     Set.of(CatalogKeys.name(CatalogPrefix.SUBSCRIPTION, s.database(), s.name()));

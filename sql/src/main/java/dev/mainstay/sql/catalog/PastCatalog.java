@@ -158,6 +158,7 @@ public final class PastCatalog {
             case UserCast _ -> old;
             case Routine routine -> merge(routine, now instanceof Routine kept ? kept : null);
             case Collation c -> c.with(c.namespace(), c.name(), todaysOwner(c));
+            case ExtendedStatistics s -> s.withOwner(todaysOwner(s));
             case TextSearchObject s -> s.with(s.namespace(), s.name(), todaysOwner(s));
             case Publication publication ->
                     publication.with(publication.name(), todaysOwner(publication));
@@ -290,6 +291,7 @@ public final class PastCatalog {
             case UserOperator operator -> operator.owner();
 
             case Collation collation -> collation.owner();
+            case ExtendedStatistics statistics -> statistics.owner();
             case TextSearchObject search -> search.owner();
             case Publication publication -> publication.owner();
             case Extension extension -> extension.owner();

@@ -19,11 +19,12 @@ public record TableStatistics(
         int storage,
         long autoAnalyzed,
         long autoCount,
-        List<OfIndex> indexes)
+        List<OfIndex> indexes,
+        List<Group> groups)
         implements CatalogObject {
 
     public TableStatistics(int relation, long rows, long analyzed, List<Column> columns) {
-        this(relation, rows, analyzed, columns, 0, 0, 0, List.of());
+        this(relation, rows, analyzed, columns, 0, 0, 0, List.of(), List.of());
     }
 
     /// Returns these statistics as the successor of `before`, for the rows under a storage number.
@@ -39,14 +40,23 @@ public record TableStatistics(
                 number,
                 isAutomatic ? analyzed : last,
                 isAutomatic ? count + 1 : count,
-                indexes);
+                indexes,
+                groups);
     }
 
     /// Returns these statistics without those of columns and expressions. A catalog in memory has
     /// only this part, and [StoredStatistics] reads the rest.
     public TableStatistics summary() {
         return new TableStatistics(
-                relation, rows, analyzed, List.of(), storage, autoAnalyzed, autoCount, List.of());
+                relation,
+                rows,
+                analyzed,
+                List.of(),
+                storage,
+                autoAnalyzed,
+                autoCount,
+                List.of(),
+                List.of());
     }
 
     /// Returns the statistics of an index's expressions, possibly none.
@@ -60,8 +70,26 @@ public record TableStatistics(
 
     public TableStatistics with(List<OfIndex> others) {
         return new TableStatistics(
-                relation, rows, analyzed, columns, storage, autoAnalyzed, autoCount, others);
+                relation,
+                rows,
+                analyzed,
+                columns,
+                storage,
+                autoAnalyzed,
+                autoCount,
+                others,
+                groups);
     }
+
+    /// The statistics of two or more columns of an [ExtendedStatistics], taken together.
+    ///
+    /// @param statistics the oid of the statistics object
+    /// @param distinct the number of combinations of values; if negative, as a fraction of the
+    ///   rows; 0 if it was not asked for
+    /// @param dependencies for each column, the share of the rows in which the other columns
+    ///   determine its value; empty if they were not asked for
+    public record Group(
+            int statistics, List<Integer> columns, double distinct, List<Double> dependencies) {}
 
     /// The statistics of an index's expressions, whose `attribute` is their position in the index,
     /// from 1.

@@ -10,6 +10,7 @@
 ///   [AggregateDefinition], [UserOperator], [UserCast], [PgDatabase], [Comment], [TableStatistics],
 ///   [StoredStatistics], [ObjectAddress], [DerivedOids].
 /// - Text search: [TextSearchObject], [BuiltInTextSearch].
+/// - Statistics objects: [ExtendedStatistics].
 /// - Logical replication: [Publication], [PublicationMember], [PublicationCodec], [Subscription],
 ///   [SubscriptionCodec], [PublishedTable], [ReplicaIdentity].
 /// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.type.Texts;
 import java.util.Collection;
 import java.util.HashSet;
@@ -62,6 +63,14 @@ public final class GeneratedNames {
                         reserved.contains(name)
                                 || others.contains(name)
                                 || hasConstraint(namespace, name));
+    }
+
+    public String statistics(String table, String columns, int namespace) {
+        return firstFree(
+                table,
+                columns,
+                "stat",
+                name -> ExtendedStatistics.find(ddl.view(), List.of(namespace), name) != null);
     }
 
     private interface Taken {

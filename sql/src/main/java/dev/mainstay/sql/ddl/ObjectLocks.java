@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Collation;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Publication;
@@ -204,6 +205,7 @@ public final class ObjectLocks {
                     Subscription _,
                     Collation _,
                     TextSearchObject _,
+                    ExtendedStatistics _,
                     Publication _ ->
                     lockExclusively(object);
             default -> {}

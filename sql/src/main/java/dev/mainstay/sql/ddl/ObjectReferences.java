@@ -11,6 +11,7 @@ import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.CtypeMark;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Grants;
@@ -147,6 +148,7 @@ public final class ObjectReferences {
             case UserCast _ -> {}
             case Extension extension -> role(extension.owner());
             case Collation collation -> role(collation.owner());
+            case ExtendedStatistics statistics -> role(statistics.owner());
             case TextSearchObject search -> role(search.owner());
             case Publication publication -> role(publication.owner());
             case PublicationMember member -> {
@@ -250,6 +252,7 @@ public final class ObjectReferences {
             case BuiltInObjects.CLASS_CAST -> UserCast.find(catalog, oid);
             case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);
             case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
+            case ExtendedStatistics.CLASS -> ExtendedStatistics.find(catalog, oid);
             case Collation.CLASS -> CollationCatalog.of(catalog).find(oid);
             case BuiltInObjects.CLASS_TS_CONFIGURATION, BuiltInObjects.CLASS_TS_DICTIONARY ->
                     TextSearchObject.find(catalog, oid);

@@ -111,7 +111,9 @@ public final class StoredSqlWriter {
     /// Analyzes a stored expression again, after a column of `relation` has changed its type.
     public Stored retyped(String text, Relation relation, DdlExpressionKind kind) {
         var expression = new Analyzer(ddl.analyzer()).readRetyped(text, relation, kind);
-        if (kind != DdlExpressionKind.INDEX && !isBoolean(expression.type())) {
+        if (kind != DdlExpressionKind.INDEX
+                && kind != DdlExpressionKind.STATISTICS
+                && !isBoolean(expression.type())) {
             throw notBoolean(expression, kind);
         }
         return stored(expression, relation);
@@ -181,6 +183,11 @@ public final class StoredSqlWriter {
     /// Analyzes the default of a function's parameter.
     public Stored parameter(Expression written, int type) {
         return stored(analyze(written, null, DdlExpressionKind.DEFAULT, type, -1), null);
+    }
+
+    /// Analyzes an expression of CREATE STATISTICS.
+    public Stored statistic(Expression written, Relation relation) {
+        return stored(analyze(written, relation, DdlExpressionKind.STATISTICS, 0, -1), relation);
     }
 
     /// Analyzes an index expression.

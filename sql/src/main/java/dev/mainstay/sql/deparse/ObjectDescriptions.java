@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -18,6 +19,7 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.ArrayList;
 
 /// Describes objects as error messages and `pg_describe_object` do: `column id of table orders`.
@@ -55,6 +57,7 @@ public final class ObjectDescriptions {
             case BuiltInObjects.CLASS_EXTENSION -> "extension " + extension(oid);
             case BuiltInObjects.CLASS_SUBSCRIPTION -> subscription(oid);
             case Collation.CLASS -> "collation " + CollationCatalog.of(catalog).name(oid);
+            case ExtendedStatistics.CLASS -> statistics(oid);
             case BuiltInObjects.CLASS_PUBLICATION -> publication(oid);
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->
                     publicationMember(oid);
@@ -158,6 +161,15 @@ public final class ObjectDescriptions {
             }
         }
         return Integer.toUnsignedString(oid);
+    }
+
+    private String statistics(int oid) {
+        var object = ExtendedStatistics.find(catalog, oid);
+        if (object == null) {
+            return "statistics object " + Integer.toUnsignedString(oid);
+        }
+        var schema = object.isVisible(catalog) ? "" : names.schema(object.namespace()) + ".";
+        return "statistics object " + schema + IdentifierQuoting.quote(object.name());
     }
 
     private String publication(int oid) {

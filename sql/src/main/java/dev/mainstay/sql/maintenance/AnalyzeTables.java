@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
@@ -285,7 +286,11 @@ public final class AnalyzeTables {
         var collations = CollationCatalog.of(work.env().catalog());
         columns.forEach(
                 column -> types.add(collations.collator(column).applyTo(type(column.type()))));
-        var sample = new TableSample(types, attributes);
+        var sample =
+                new TableSample(
+                        types,
+                        attributes,
+                        ExtendedStatistics.of(work.env().catalog(), table.oid()));
         var scan = new Plan.SeqScan(table, table.name(), attributes, null, NO_COST);
         var statement =
                 new Plan.Statement(

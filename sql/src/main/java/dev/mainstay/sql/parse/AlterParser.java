@@ -69,6 +69,13 @@ final class AlterParser {
         if (kind == ObjectType.COLLATION && t.accept(REFRESH, VERSION)) {
             return new ObjectStmt.RefreshCollationStmt(kind, object.names());
         }
+        if (kind == ObjectType.STATISTIC_EXT && t.accept(SET, STATISTICS)) {
+            int target = t.accept(DEFAULT) ? -1 : DefinitionParser.signedInteger(t);
+            return new ObjectStmt.AlterStatsStmt(object.names(), target, ifExists);
+        }
+        if (kind == ObjectType.STATISTIC_EXT && ifExists) {
+            throw t.syntaxError();
+        }
         var statement = common(t, kind, object, ifExists);
         if (statement != null) {
             return statement;
@@ -80,6 +87,7 @@ final class AlterParser {
         switch (kind) {
             case SCHEMA,
                     COLLATION,
+                    STATISTIC_EXT,
                     LANGUAGE,
                     CONVERSION,
                     AGGREGATE,

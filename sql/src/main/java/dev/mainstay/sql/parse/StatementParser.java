@@ -225,6 +225,7 @@ final class StatementParser {
             case COLLATION -> DatabaseParser.createCollation(t);
             case EXTENSION -> DatabaseParser.createExtension(t);
             case CAST -> OperatorParser.cast(t);
+            case STATISTICS -> StatisticsParser.create(t);
             case OPERATOR ->
                     (t.peek(1) == Token.CLASS || t.peek(1) == Token.FAMILY)
                                     && t.peek(2) != Token.DOT

@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
@@ -62,7 +63,17 @@ public final class CatalogStatistics implements Statistics {
             known = new Decoded(summary, table.version(), read(stored, table));
             decoded.put(key, known);
         }
-        return known.table();
+        return known.table().groups().isEmpty() ? known.table() : withoutDropped(known.table());
+    }
+
+    /// The groups of a dropped statistics object stay stored until the next ANALYZE.
+    private Table withoutDropped(Table table) {
+        var groups =
+                table.groups().stream()
+                        .filter(group ->
+                                ExtendedStatistics.find(catalog, group.statistics()) != null)
+                        .toList();
+        return new Table(table.rows(), table.columns(), table.expressions(), groups);
     }
 
     private Table read(TableStatistics stored, Relation table) {
@@ -99,7 +110,7 @@ public final class CatalogStatistics implements Statistics {
                 }
             }
         }
-        return new Table(stored.rows(), columns, expressions);
+        return new Table(stored.rows(), columns, expressions, stored.groups());
     }
 
     private @Nullable Column read(TableStatistics.Column column, int type, Collator collator) {

@@ -41,6 +41,13 @@ final class ColumnEstimates {
         tokens = new TokenSelectivity(level.planning.context);
     }
 
+    /// Returns the statistics of a column's table if they have groups of columns, else null.
+    Statistics.@Nullable Table grouped(Expr.Var column) {
+        var relation = level.childStatistics.containsKey(column.entry()) ? null : relation(column);
+        var known = relation == null ? null : level.planning.context.statistics(relation);
+        return known == null || known.groups().isEmpty() ? null : known;
+    }
+
     private @Nullable Relation relation(Expr.Var column) {
         return level.placeholder(column.entry()) == null
                         && column.entry() > 0

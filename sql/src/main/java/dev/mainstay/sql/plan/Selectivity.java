@@ -61,7 +61,9 @@ final class Selectivity {
                 part *= between(conditions.get(i), conditions.get(other));
             }
         }
-        return part;
+        return conditions.size() < 2
+                ? part
+                : part * GroupEstimates.correction(conditions, estimates, this);
     }
 
     private double between(Expr one, Expr other) {

@@ -61,7 +61,7 @@ public final class SizedStatistics implements Statistics {
             return rows > ColumnEstimates.DEFAULT_ROWS ? new Table(rows, List.of()) : null;
         }
         return rows > ERROR_FACTOR * known.rows()
-                ? new Table(rows, known.columns(), known.expressions())
+                ? new Table(rows, known.columns(), known.expressions(), known.groups())
                 : known;
     }
 }

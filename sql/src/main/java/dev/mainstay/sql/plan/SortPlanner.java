@@ -109,10 +109,8 @@ final class SortPlanner {
 
     /// Estimates how many different values these keys have in the input.
     double groups(List<Expr.SortKey> keys, Plan.Cost input) {
-        double groups = 1;
-        for (var key : orders.significant(keys)) {
-            groups *= estimates.distinct(key.expression());
-        }
+        var significant = orders.significant(keys).stream().map(Expr.SortKey::expression).toList();
+        double groups = GroupEstimates.distinct(significant, estimates);
         return Math.clamp(groups, 1, Math.max(1, input.rows()));
     }
 

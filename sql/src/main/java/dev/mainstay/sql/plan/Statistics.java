@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.type.Collator;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,17 @@ public interface Statistics {
 
     /// @param columns indexed by attribute number − 1; null where nothing is known
     /// @param expressions the statistics of indexed expressions
-    record Table(double rows, List<@Nullable Column> columns, Map<IndexPart, Column> expressions) {
+    /// @param groups the statistics of columns taken together
+    record Table(
+            double rows,
+            List<@Nullable Column> columns,
+            Map<IndexPart, Column> expressions,
+            List<TableStatistics.Group> groups) {
+        public Table(
+                double rows, List<@Nullable Column> columns, Map<IndexPart, Column> expressions) {
+            this(rows, columns, expressions, List.of());
+        }
+
         public Table(double rows, List<@Nullable Column> columns) {
             this(rows, columns, Map.of());
         }

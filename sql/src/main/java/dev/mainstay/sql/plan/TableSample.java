@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.PgType;
@@ -22,6 +23,7 @@ public final class TableSample {
 
     private final List<PgType> types;
     private final int[] attributes;
+    private final List<ExtendedStatistics> objects;
     private final List<Sampled> kept = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private long rows;
@@ -32,9 +34,15 @@ public final class TableSample {
     /// Stands for a value that is too wide to be compared, so that the sample need not hold it.
     public record Wide(int bytes) {}
 
+    public TableSample(List<PgType> types, int[] attributes) {
+        this(types, attributes, List.of());
+    }
+
     /// @param types the types of the sampled columns
     /// @param attributes their attribute numbers
-    public TableSample(List<PgType> types, int[] attributes) {
+    /// @param objects the table's statistics objects
+    public TableSample(List<PgType> types, int[] attributes, List<ExtendedStatistics> objects) {
+        this.objects = objects;
         this.types = types;
         this.attributes = attributes.clone();
     }
@@ -81,6 +89,15 @@ public final class TableSample {
                                 Math.min(COLUMN_TEXT_MAX, TABLE_TEXT_MAX / types.size())));
             }
         }
-        return new TableStatistics(relation, total, now, columns);
+        var groups = new ArrayList<TableStatistics.Group>();
+        for (var object : objects) {
+            boolean isWanted =
+                    object.has(ExtendedStatistics.Kind.NDISTINCT)
+                            || object.has(ExtendedStatistics.Kind.DEPENDENCIES);
+            if (isWanted && object.target() != 0 && !kept.isEmpty()) {
+                groups.addAll(new GroupSample(object, types, attributes, kept, total).statistics());
+            }
+        }
+        return new TableStatistics(relation, total, now, columns, 0, 0, 0, List.of(), groups);
     }
 }

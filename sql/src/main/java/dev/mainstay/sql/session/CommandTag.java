@@ -90,6 +90,8 @@ public final class CommandTag {
             case ObjectStmt.CreateAggregateStmt _ -> "CREATE AGGREGATE";
             case ObjectStmt.CreateOperatorStmt _ -> "CREATE OPERATOR";
             case ObjectStmt.AlterOperatorStmt _ -> "ALTER OPERATOR";
+            case ObjectStmt.CreateStatsStmt _ -> "CREATE STATISTICS";
+            case ObjectStmt.AlterStatsStmt _ -> "ALTER STATISTICS";
             case ObjectStmt.CreateCastStmt _ -> "CREATE CAST";
             case ObjectStmt.CreateTrigStmt _ -> "CREATE TRIGGER";
             case ObjectStmt.ReturnStmt _ -> "RETURN";

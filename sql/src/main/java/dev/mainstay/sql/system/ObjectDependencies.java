@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.DerivedOids;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Index;
@@ -108,6 +109,7 @@ public final class ObjectDependencies {
             case Collation collation -> inNamespace(collation.address(), collation.namespace());
             case TextSearchObject search -> add(search);
             case PublicationMember member -> add(member);
+            case ExtendedStatistics statistics -> add(statistics);
             default -> {}
         }
     }
@@ -194,6 +196,18 @@ public final class ObjectDependencies {
         }
         for (int column : member.columns()) {
             add(self, relation(member.object(), column), DependencyType.NORMAL);
+        }
+    }
+
+    private void add(ExtendedStatistics statistics) {
+        var self = statistics.address();
+        inNamespace(self, statistics.namespace());
+        for (int column : statistics.columns().isEmpty() ? List.of(0) : statistics.columns()) {
+            add(self, relation(statistics.table(), column), DependencyType.AUTO);
+        }
+        for (var used : statistics.references()) {
+            boolean isOwn = used.object() == statistics.table();
+            add(self, used.target(), isOwn ? DependencyType.AUTO : DependencyType.NORMAL);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -57,6 +58,7 @@ public final class RoleDependencies {
             case Extension e -> owned(BuiltInObjects.CLASS_EXTENSION, e.oid(), e.owner());
             case UserOperator o -> new Ownership(o.address(), o.owner());
             case Collation c -> new Ownership(c.address(), c.owner());
+            case ExtendedStatistics s -> new Ownership(s.address(), s.owner());
             case Publication p -> owned(BuiltInObjects.CLASS_PUBLICATION, p.oid(), p.owner());
             case TextSearchObject s -> new Ownership(s.address(), s.owner());
             case Subscription s -> owned(BuiltInObjects.CLASS_SUBSCRIPTION, s.oid(), s.owner());

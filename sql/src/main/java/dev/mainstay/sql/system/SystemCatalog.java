@@ -82,6 +82,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_available_extensions", ExtensionTables::available);
         tables.put("pg_available_extension_versions", ExtensionTables::versions);
         tables.put("pg_statistic", new StatisticRows());
+        tables.put("pg_statistic_ext", ExtendedStatisticsRows::read);
         tables.put("pg_proc", new ExtensionTables.Procedures());
         tables.put("pg_settings", ServerTables::settings);
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -207,6 +208,8 @@ public final class ObjectRemoval {
             case BuiltInObjects.CLASS_PROCEDURE -> dropIfPresent(ddl.view().routine(node.object()));
             case Collation.CLASS ->
                     dropIfPresent(CollationCatalog.of(ddl.view()).find(node.object()));
+            case ExtendedStatistics.CLASS ->
+                    dropIfPresent(ExtendedStatistics.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_PUBLICATION ->
                     dropIfPresent(Publication.find(ddl.view(), node.object()));
             case BuiltInObjects.CLASS_PUBLICATION_TABLE, BuiltInObjects.CLASS_PUBLICATION_SCHEMA ->

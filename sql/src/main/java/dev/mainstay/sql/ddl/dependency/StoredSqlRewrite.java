@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Index;
@@ -48,6 +49,7 @@ public final class StoredSqlRewrite {
     private final List<PolicyTextRewrite> policies = new ArrayList<>();
 
     private final Map<Integer, Expr> rowFilters = new HashMap<>();
+    private final Map<Integer, List<Expr>> statistics = new HashMap<>();
 
     /// One relation's analyzed SQL, keyed by [Relation.Reference#dependent]. An index's expressions
     /// come in their order, its predicate last.
@@ -84,6 +86,7 @@ public final class StoredSqlRewrite {
         // Types and routines of older builds do not list all that they use.
         var users = new LinkedHashSet<>(catalog.objects(CatalogPrefix.TYPE));
         users.addAll(catalog.routines());
+        users.addAll(ExtendedStatistics.all(catalog));
         users.addAll(catalog.objects(CatalogPrefix.PUBLICATION_MEMBER));
         named.forEach(each -> users.addAll(catalog.relationsMentioning(each)));
         return new StoredSqlRewrite(ddl, 0, false, users);
@@ -125,6 +128,10 @@ public final class StoredSqlRewrite {
         candidates.forEach(this::readPolicies);
         candidates.forEach(this::readRowFilter);
         for (var object : candidates) {
+            if (object instanceof ExtendedStatistics one
+                    && (!isOfViews || namesRowType(one.references(), renamed))) {
+                readStatistics(one);
+            }
             if (!(object instanceof Relation relation)) {
                 continue;
             }
@@ -197,6 +204,29 @@ public final class StoredSqlRewrite {
             var text = deparser().expression(filter, ddl.view().relation(member.object()));
             if (!text.equals(member.rowFilter())) {
                 ddl.put(member.withRowFilter(text));
+            }
+        }
+    }
+
+    private void readStatistics(ExtendedStatistics object) {
+        var table = before.relation(object.table());
+        if (table != null) {
+            statistics.put(
+                    object.oid(),
+                    object.expressions().stream()
+                            .map(text -> read(text, table, DdlExpressionKind.STATISTICS))
+                            .toList());
+        }
+    }
+
+    private void writeStatistics(int oid, List<Expr> expressions) {
+        var object = ExtendedStatistics.find(ddl.view(), oid);
+        if (object != null) {
+            var table = ddl.view().relation(object.table());
+            var written =
+                    expressions.stream().map(one -> deparser().expression(one, table)).toList();
+            if (!written.equals(object.expressions())) {
+                ddl.put(object.withExpressions(written));
             }
         }
     }
@@ -282,6 +312,7 @@ public final class StoredSqlRewrite {
         }
         policies.forEach(rewrite -> rewrite.write(ddl, deparser()));
         rowFilters.forEach(this::writeRowFilter);
+        statistics.forEach(this::writeStatistics);
         texts.forEach((oid, known) -> {
             var relation = ddl.view().relation(oid);
             if (relation != null) {

@@ -19,6 +19,7 @@ import dev.mainstay.sql.ddl.role.RolePermissions;
 import dev.mainstay.sql.ddl.routine.CastDdl;
 import dev.mainstay.sql.ddl.routine.OperatorDdl;
 import dev.mainstay.sql.ddl.table.PolicyDdl;
+import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
@@ -100,6 +101,7 @@ final class CommentDdl {
                 ddl.permissions().checkOwner(extension);
                 yield new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
+            case STATISTIC_EXT -> new StatisticsDdl(ddl).owned(names).address();
             case COLLATION -> new CollationDdl(ddl).changeable(names).address();
             case TSCONFIGURATION, TSDICTIONARY ->
                     new TextSearchDdl(ddl).owned(type, names).address();

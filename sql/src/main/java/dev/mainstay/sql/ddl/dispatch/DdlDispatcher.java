@@ -28,6 +28,7 @@ import dev.mainstay.sql.ddl.table.CreateTable;
 import dev.mainstay.sql.ddl.table.PartitionDdl;
 import dev.mainstay.sql.ddl.table.PolicyDdl;
 import dev.mainstay.sql.ddl.table.SequenceDdl;
+import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.table.Truncate;
 import dev.mainstay.sql.ddl.table.ViewDdl;
@@ -104,6 +105,8 @@ final class DdlDispatcher {
             case ObjectStmt.CreateAggregateStmt create -> new CreateAggregate(ddl, create).run();
             case ObjectStmt.CreateOperatorStmt create -> new OperatorDdl(ddl).create(create);
             case ObjectStmt.AlterOperatorStmt alter -> new OperatorDdl(ddl).alter(alter);
+            case ObjectStmt.CreateStatsStmt create -> new StatisticsDdl(ddl).create(create);
+            case ObjectStmt.AlterStatsStmt alter -> new StatisticsDdl(ddl).setTarget(alter);
             case ObjectStmt.CreateCastStmt create -> new CastDdl(ddl).create(create);
             case ObjectStmt.CreateTrigStmt create -> new TriggerDdl(ddl).create(create);
             case ObjectStmt.AlterFunctionStmt alter -> new CreateRoutine(ddl).run(alter);

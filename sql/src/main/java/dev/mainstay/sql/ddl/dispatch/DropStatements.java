@@ -20,6 +20,7 @@ import dev.mainstay.sql.ddl.replication.PublicationDdl;
 import dev.mainstay.sql.ddl.routine.CastDdl;
 import dev.mainstay.sql.ddl.routine.OperatorDdl;
 import dev.mainstay.sql.ddl.table.PolicyDdl;
+import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
@@ -102,6 +103,8 @@ final class DropStatements {
                 yield policy == null ? missing(statement, object) : policy;
             }
             case OPERATOR -> ifExists(statement, () -> new OperatorDdl(ddl).droppable(object));
+            case STATISTIC_EXT ->
+                    ifExists(statement, () -> new StatisticsDdl(ddl).droppable(object.names()));
             case CAST -> ifExists(statement, () -> new CastDdl(ddl).owned(object).address());
             default -> missing(statement, object);
         };

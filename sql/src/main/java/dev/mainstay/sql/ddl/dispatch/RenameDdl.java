@@ -32,6 +32,7 @@ import dev.mainstay.sql.ddl.routine.AlterRoutine;
 import dev.mainstay.sql.ddl.routine.OperatorDdl;
 import dev.mainstay.sql.ddl.table.InheritanceRules;
 import dev.mainstay.sql.ddl.table.PolicyDdl;
+import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
@@ -81,6 +82,7 @@ final class RenameDdl {
             case POLICY -> new PolicyDdl(ddl).rename(object(statement).names(), name);
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE ->
                     new AlterRoutine(ddl).rename(statement.renameType(), object(statement), name);
+            case STATISTIC_EXT -> new StatisticsDdl(ddl).rename(object(statement).names(), name);
             case COLLATION -> new CollationDdl(ddl).rename(object(statement).names(), name);
             case TSCONFIGURATION, TSDICTIONARY ->
                     new TextSearchDdl(ddl)
@@ -378,6 +380,10 @@ final class RenameDdl {
                 return;
             }
             move(new DdlStatement.Resolved(composite(written), null), ObjectType.TYPE, namespace);
+            return;
+        }
+        if (object != null && statement.objectType() == ObjectType.STATISTIC_EXT) {
+            new StatisticsDdl(ddl).setSchema(object.names(), namespace);
             return;
         }
         if (object != null && statement.objectType() == ObjectType.COLLATION) {

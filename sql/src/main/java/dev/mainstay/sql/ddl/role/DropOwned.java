@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -89,6 +90,7 @@ public final class DropOwned {
             case Routine f when roles.contains(f.owner()) -> ObjectDependencies.procedure(f.oid());
             case UserOperator o when roles.contains(o.owner()) -> o.address();
 
+            case ExtendedStatistics s when roles.contains(s.owner()) -> s.address();
             case Collation c when roles.contains(c.owner()) -> c.address();
             case TextSearchObject s when roles.contains(s.owner()) -> s.address();
             case Publication p when roles.contains(p.owner()) -> PublicationDdl.address(p);

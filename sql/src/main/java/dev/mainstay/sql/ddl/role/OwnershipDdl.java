@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -29,6 +30,7 @@ import dev.mainstay.sql.ddl.replication.SubscriptionDdl;
 import dev.mainstay.sql.ddl.routine.AlterRoutine;
 import dev.mainstay.sql.ddl.routine.OperatorDdl;
 import dev.mainstay.sql.ddl.table.SequenceDdl;
+import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.ddl.type.TypeDdl;
@@ -155,6 +157,10 @@ public final class OwnershipDdl {
             new CollationDdl(ddl).changeOwner(names, owner);
             return;
         }
+        if (statement.objectType() == ObjectType.STATISTIC_EXT) {
+            new StatisticsDdl(ddl).changeOwner(names, owner);
+            return;
+        }
         if (statement.objectType() == ObjectType.DATABASE) {
             new DatabaseDdl(ddl).changeOwner(names.getFirst(), owner);
             return;
@@ -241,6 +247,7 @@ public final class OwnershipDdl {
                         new SubscriptionDdl(ddl).changeOwner(s.name(), to);
                 case TextSearchObject s when s.owner() == from ->
                         ddl.put(s.with(s.namespace(), s.name(), to));
+                case ExtendedStatistics s when s.owner() == from -> ddl.put(s.withOwner(to));
                 case UserType t when t.owner() == from -> ddl.put(t.withOwner(to));
                 case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}

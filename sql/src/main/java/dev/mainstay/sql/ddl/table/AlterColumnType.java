@@ -242,6 +242,7 @@ final class AlterColumnType {
         });
         table.draft.indexes.replaceAll(
                 index -> isOver(index, column) ? withNewType(index, column, relation) : index);
+        new StatisticsDdl(ddl).retype(relation, column);
     }
 
     /// Two collations may have the same order, and differ in case and character classes.

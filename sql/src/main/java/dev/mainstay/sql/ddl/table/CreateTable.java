@@ -91,6 +91,7 @@ public final class CreateTable {
         references.forEach(reference ->
                 new ForeignKeyDdl(ddl, naming).add(draft, reference.constraint, reference.columns));
         ddl.put(draft.build());
+        likes.forEach(like -> like.addStatistics(draft));
         likes.forEach(like -> like.addComments(draft));
         child.finish();
     }

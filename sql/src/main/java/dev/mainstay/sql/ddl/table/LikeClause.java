@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.Constraint;
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
@@ -236,6 +237,22 @@ final class LikeClause {
                             .withIsDeferrable(constraint.isDeferrable())
                             .withIsDeferred(constraint.isDeferred());
             table.constraints.add(key);
+        }
+    }
+
+    void addStatistics(RelationDraft table) {
+        if (has(LikeOption.STATISTICS)) {
+            for (var object : ExtendedStatistics.of(ddl.view(), source.oid())) {
+                int oid =
+                        new StatisticsDdl(ddl)
+                                .copy(
+                                        object,
+                                        table.build(),
+                                        number -> Objects.requireNonNull(columns.get(number)));
+                if (has(LikeOption.COMMENTS)) {
+                    copy(ExtendedStatistics.CLASS, object.oid(), 0, oid, 0);
+                }
+            }
         }
     }
 

@@ -6,6 +6,7 @@
 /// - ALTER TABLE: [AlterTableState], [AlterTablePasses], [AddColumn], [AlterColumnType],
 ///   [TypeWidening], [ColumnActions], [InapplicableActions], [TableFlagDdl], [AlterIndex].
 /// - Constraints: [CheckConstraintDdl], [ForeignKeyDdl], [KeyFromIndex].
+/// - Statistics objects: [StatisticsDdl].
 /// - Triggers and policies: [TriggerDdl], [TransitionTables], [PolicyDdl].
 /// - Inheritance: [NewChild], [ParentLinks], [InheritedColumns], [InheritanceRules],
 ///   [RecursiveAlter].

@@ -42,15 +42,7 @@ final class DefinitionFunctions {
                         (call, name, pretty) -> view(call, named(call, name), isTrue(pretty)))
                 .one("pg_get_ruledef", (call, rule) -> rule(call, oid(rule)))
                 .two("pg_get_ruledef_ext", (call, rule, _) -> rule(call, oid(rule)));
-        for (var name :
-                new String[] {
-                    "pg_get_statisticsobjdef",
-                    "pg_get_statisticsobjdef_columns",
-                    "pg_get_statisticsobjdef_expressions"
-                }) {
-            // These kinds of objects do not exist here.
-            builtins.one(name, (_, _) -> null);
-        }
+        StatisticsDefinition.register(builtins);
         builtins.one("pg_get_triggerdef", (call, id) -> trigger(call, oid(id), false))
                 .two(
                         "pg_get_triggerdef_ext",

@@ -47,7 +47,6 @@ final class VisibilityFunctions {
                                 : object.isVisible(catalog, catalog.searchPath());
                     });
         }
-        builtins.one("pg_statistics_obj_is_visible", (_, _) -> null);
     }
 
     private static Object user(CallSite call, @Nullable Object id) {
