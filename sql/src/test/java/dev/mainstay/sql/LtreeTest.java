@@ -40,6 +40,18 @@ class LtreeTest {
         }
     }
 
+    /// PostgreSQL backtracks on this pattern, and does not finish, so no script can record it.
+    @Test
+    void aPatternWithManyStars_isMatchedWithoutBacktracking() {
+        try (var server = new MemoryServer(new MemoryReplica().newTransactionManager(8_000));
+                var session = server.connect()) {
+            session.ask("create extension ltree");
+            var path = "text2ltree(repeat('a.', 2000) || 'b')";
+            assertThat(session.ask("select " + path + " ~ (repeat('*.a.', 50) || 'c')::lquery"))
+                    .startsWith("f");
+        }
+    }
+
     @Test
     void binaryInput_readsBinaryOutput_andChecksItsVersionAndSyntax() {
         for (int type : List.of(Oids.LTREE, Oids.LQUERY, Oids.LTXTQUERY)) {
