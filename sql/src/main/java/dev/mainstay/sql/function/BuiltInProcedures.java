@@ -102,6 +102,11 @@ public final class BuiltInProcedures {
         return named == null ? BUILT_IN.nameless.get(oid) : named;
     }
 
+    /// Returns whether only casts call the function, which has no row in `pg_proc`.
+    public static boolean isNameless(int oid) {
+        return BUILT_IN.nameless.containsKey(oid);
+    }
+
     /// Returns a function that must exist, because an analyzed expression refers to it.
     public static Procedure get(int oid) {
         return Objects.requireNonNull(of(oid), () -> "no function " + oid);

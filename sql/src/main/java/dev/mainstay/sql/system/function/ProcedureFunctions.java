@@ -4,6 +4,7 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Procedure;
@@ -31,6 +32,13 @@ final class ProcedureFunctions {
                 .two("pg_get_function_arg_default", ProcedureFunctions::argumentDefault);
     }
 
+    /// Returns the function that `pg_proc` lists under an oid, or null.
+    private static @Nullable Procedure listed(CallSite call, @Nullable Object id) {
+        return BuiltInProcedures.isNameless(oid(id))
+                ? null
+                : ProcedureCatalog.of(call.env().catalog(), oid(id));
+    }
+
     private static String type(CallSite call, int oid) {
         return call.env().formats().names().name(Oids.REGTYPE, Integer.toUnsignedLong(oid));
     }
@@ -48,7 +56,7 @@ final class ProcedureFunctions {
     }
 
     private static @Nullable Object arguments(CallSite call, @Nullable Object id, boolean isWhole) {
-        var procedure = ProcedureCatalog.of(call.env().catalog(), oid(id));
+        var procedure = listed(call, id);
         if (procedure == null) {
             return null;
         }
@@ -121,7 +129,7 @@ final class ProcedureFunctions {
     }
 
     private static @Nullable Object result(CallSite call, @Nullable Object id) {
-        var procedure = ProcedureCatalog.of(call.env().catalog(), oid(id));
+        var procedure = listed(call, id);
         if (procedure == null || procedure.kind() == RoutineKind.PROCEDURE) {
             return null;
         }
@@ -142,7 +150,7 @@ final class ProcedureFunctions {
 
     private static @Nullable Object definition(CallSite call, @Nullable Object id) {
         var catalog = call.env().catalog();
-        var procedure = ProcedureCatalog.of(catalog, oid(id));
+        var procedure = listed(call, id);
         if (procedure == null) {
             return null;
         }
@@ -169,7 +177,7 @@ final class ProcedureFunctions {
 
     private static @Nullable Object argumentDefault(
             CallSite call, @Nullable Object id, @Nullable Object number) {
-        var procedure = ProcedureCatalog.of(call.env().catalog(), oid(id));
+        var procedure = listed(call, id);
         return procedure != null && number instanceof Integer place
                 ? defaultOf(call, procedure, place - 1)
                 : null;
