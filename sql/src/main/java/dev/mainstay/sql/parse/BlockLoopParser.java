@@ -78,6 +78,7 @@ final class BlockLoopParser {
                             || t.is(INSERT)
                             || t.is(UPDATE)
                             || t.is(DELETE)
+                            || t.is(MERGE, INTO)
                             || t.is(TABLE)
                             || t.is(LPAREN)
                             // These two words can also name a cursor.
