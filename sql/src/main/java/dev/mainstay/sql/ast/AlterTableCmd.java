@@ -18,7 +18,8 @@ public sealed interface AlterTableCmd {
     /// SET DEFAULT, or DROP DEFAULT if `def` is null.
     record ColumnDefault(String name, @Nullable Expression def) implements AlterTableCmd {}
 
-    record SetNotNull(String name) implements AlterTableCmd {}
+    /// @param constraintName the name in `ADD CONSTRAINT name NOT NULL`
+    record SetNotNull(String name, @Nullable String constraintName) implements AlterTableCmd {}
 
     record DropNotNull(String name) implements AlterTableCmd {}
 

@@ -92,7 +92,7 @@ public final class GeneratedNames {
 
     /// Returns `first_second_label`, truncated to the limit for names. The longer part is shortened
     /// first.
-    static String join(String first, @Nullable String second, String label) {
+    public static String join(String first, @Nullable String second, String label) {
         int room = NAME_MAX - 1 - Texts.byteLength(label);
         int left = Texts.byteLength(first);
         int right = 0;

@@ -114,7 +114,7 @@ final class AlterActionParser {
         if (ConstraintParser.isTableConstraint(t)) {
             var constraint = ConstraintParser.ofTable(t);
             return constraint.contype() == ConstrType.NOTNULL
-                    ? new SetNotNull(constraint.keys().getFirst())
+                    ? new SetNotNull(constraint.keys().getFirst(), constraint.conname())
                     : new AddConstraint(constraint);
         }
         t.accept(COLUMN);
@@ -205,7 +205,7 @@ final class AlterActionParser {
             case NOT -> {
                 t.skip(2);
                 t.expect(NULL);
-                yield new SetNotNull(name);
+                yield new SetNotNull(name, null);
             }
             case STATISTICS -> {
                 t.skip(2);

@@ -50,6 +50,7 @@ public final class AlterTable {
         }
         ddl.checkUnused(relation, "ALTER TABLE");
         statement.cmds().forEach(action -> checkKind(relation, action));
+        statement.cmds().forEach(new NotNullNames(ddl, relation.name())::report);
         switch (statement.cmds().getFirst()) {
             case AlterTableCmd.AttachPartition attach -> partitions.attach(relation, attach);
             case AlterTableCmd.DetachPartition detach ->

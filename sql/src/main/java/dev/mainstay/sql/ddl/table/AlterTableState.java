@@ -98,7 +98,7 @@ final class AlterTableState {
             case AlterTableCmd.DropConstraint drop -> dropConstraint(drop);
             case AlterTableCmd.ValidateConstraint(var name) -> validate(name);
             case AlterTableCmd.AlterConstraint alter -> alter(alter);
-            case AlterTableCmd.SetNotNull(var name) -> setNotNull(column(name));
+            case AlterTableCmd.SetNotNull(var name, _) -> setNotNull(column(name));
             case AlterTableCmd.DropNotNull(var name) -> dropNotNull(column(name));
             case AlterTableCmd.ColumnDefault _,
                     AlterTableCmd.DropExpression _,

@@ -72,6 +72,7 @@ public final class CreateTable {
             }
         }
         setNotNull(draft, statement);
+        statement.tableElts().forEach(new NotNullNames(ddl, draft.name)::report);
         // A default or check may name the sequence of another column.
         columns.sequences.forEach(ddl::put);
         child.addRules();

@@ -84,7 +84,7 @@ final class RecursiveAlter {
                     AlterTableCmd.SetStorage _,
                     AlterTableCmd.DropExpression _ ->
                     true;
-            case AlterTableCmd.SetNotNull(var name) -> !isNotNullInAllPartitions(name);
+            case AlterTableCmd.SetNotNull(var name, _) -> !isNotNullInAllPartitions(name);
             case AlterTableCmd.AddConstraint(var constraint) ->
                     constraint.fk() == null && !addsIndexOnly(action);
             case AlterTableCmd.DropConstraint drop -> isInheritable(drop.name());
