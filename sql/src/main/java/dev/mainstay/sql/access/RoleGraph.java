@@ -113,6 +113,12 @@ public final class RoleGraph {
                 .anyMatch(admin -> isMember(role, admin));
     }
 
+    /// Like [#isAdmin], but only through groups that the role inherits from or may SET ROLE to.
+    boolean canGrant(int role, int group) {
+        return adminsOfGroup.getOrDefault(group, List.of()).stream()
+                .anyMatch(admin -> inherited(role).contains(admin) || canSetRole(role, admin));
+    }
+
     private Groups groups(Walk walk) {
         var known = reached.get(walk);
         if (known == null) {

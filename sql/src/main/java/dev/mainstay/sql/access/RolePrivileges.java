@@ -65,6 +65,11 @@ public final class RolePrivileges {
     }
 
     /// Returns whether the role may grant membership in the other role.
+    public boolean canGrantRole(int other) {
+        return role.isSuperuser() || RoleGraph.of(catalog).canGrant(role.oid(), other);
+    }
+
+    /// Returns whether the role or any of its groups has the option ADMIN for the other role.
     public boolean isAdminOf(int other) {
         return role.isSuperuser() || RoleGraph.of(catalog).isAdmin(role.oid(), other);
     }

@@ -103,7 +103,7 @@ public final class RolePermissions {
     void checkMembers(int oid) {
         var role = ddl.view().requireRole(oid);
         checkSuperuser(role.isSuperuser(), " to alter superusers");
-        if (!createsRoles() && !new RolePrivileges(ddl.view(), user).isAdminOf(oid)) {
+        if (!createsRoles() && !new RolePrivileges(ddl.view(), user).canGrantRole(oid)) {
             throw SqlErrors.denied("must have admin option on role \"" + role.name() + "\"");
         }
     }
