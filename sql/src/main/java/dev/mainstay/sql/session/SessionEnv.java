@@ -257,7 +257,12 @@ public final class SessionEnv implements Env {
 
     @Override
     public void overrideCatalog(CatalogView changed) {
-        view = new StatementCatalog(context, changed);
+        // The catalog of a DDL statement has the search path with which the statement began.
+        var catalog =
+                context.identity.isPathReplaced() && changed instanceof CatalogSnapshot snapshot
+                        ? path.apply(snapshot)
+                        : changed;
+        view = new StatementCatalog(context, catalog);
     }
 
     @Override

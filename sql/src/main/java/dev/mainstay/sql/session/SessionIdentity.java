@@ -35,6 +35,9 @@ public final class SessionIdentity implements UserIdentity {
 
     private boolean isRestricted;
 
+    /// Whether [#runRestricted] has replaced the search path of the statement.
+    private boolean isPathReplaced;
+
     /// Whether [#restoreRole] is running, which skips the permission checks.
     private boolean isRestoring;
 
@@ -121,12 +124,25 @@ public final class SessionIdentity implements UserIdentity {
     @Override
     public void runRestricted(int role, Runnable work) {
         boolean was = isRestricted;
+        boolean wasReplaced = isPathReplaced;
         isRestricted = true;
         try {
-            context.settings.runAndRestore(() -> runAs(role, work));
+            context.settings.runAndRestore(() -> {
+                // The caller's path could make the role's code call the caller's functions.
+                if (!isMemberOf(role)) {
+                    context.settings.set("search_path", "pg_catalog, pg_temp", true);
+                    isPathReplaced = true;
+                }
+                runAs(role, work);
+            });
         } finally {
             isRestricted = was;
+            isPathReplaced = wasReplaced;
         }
+    }
+
+    boolean isPathReplaced() {
+        return isPathReplaced;
     }
 
     @Override
