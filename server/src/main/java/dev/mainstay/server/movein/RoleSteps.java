@@ -29,6 +29,13 @@ final class RoleSteps {
                     || ' IS ' || quote_literal(shobj_description(oid, 'pg_authid')))
             """;
 
+    /// Since version 16, CREATEROLE covers only the roles for which its holder has ADMIN.
+    private static final String LIMITED_CREATORS =
+            """
+            SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper
+                AND current_setting('server_version_num')::int >= 160000 ORDER BY 1
+            """;
+
     /// The options INHERIT and SET came with version 16, and so did a row for each grantor.
     private static final String MEMBERSHIPS =
             """
@@ -105,6 +112,14 @@ final class RoleSteps {
                 findings.note("role " + name, "exists on the target, and stays as it is there");
             } else {
                 steps.add(new SchemaStep("ROLE", name, row.get(1), false));
+            }
+        }
+        for (var name : source.column(LIMITED_CREATORS)) {
+            if (!existing.contains(name)) {
+                findings.warning(
+                        "role " + name,
+                        "on the target, CREATEROLE lets it alter, drop and grant every role that"
+                                + " is not a superuser, as in PostgreSQL 15");
             }
         }
     }
