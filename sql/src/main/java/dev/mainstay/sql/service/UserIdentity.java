@@ -24,7 +24,8 @@ public interface UserIdentity {
 
     /// Like [#runAs], as a security-restricted operation: for code that the statement's user did
     /// not ask to run. The work can leave nothing behind in the session. Unless the current role
-    /// has the privileges of `role`, the search path is `pg_catalog, pg_temp` meanwhile.
+    /// has the privileges of `role` or owns the database, the search path is `pg_catalog, pg_temp`
+    /// meanwhile.
     void runRestricted(int role, Runnable work);
 
     /// Throws 42501 inside [#runRestricted].

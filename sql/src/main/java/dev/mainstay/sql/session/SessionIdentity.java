@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.UserIdentity;
@@ -129,7 +130,8 @@ public final class SessionIdentity implements UserIdentity {
         try {
             context.settings.runAndRestore(() -> {
                 // The caller's path could make the role's code call the caller's functions.
-                if (!isMemberOf(role)) {
+                // The database's owner keeps its path, as in PostgreSQL 15.
+                if (!isMemberOf(role) && !isMemberOf(BuiltInObjects.DATABASE_OWNER)) {
                     context.settings.set("search_path", "pg_catalog, pg_temp", true);
                     isPathReplaced = true;
                 }
