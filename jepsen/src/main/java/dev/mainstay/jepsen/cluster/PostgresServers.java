@@ -32,9 +32,28 @@ public final class PostgresServers implements AutoCloseable {
 
     /// @param settings `name=value`, as in postgresql.conf
     public static PostgresServers start(int standbys, String... settings) throws IOException {
+        return start(programs(), standbys, settings);
+    }
+
+    /// Starts PostgreSQL 18, whose programs the variable `PG18_BIN` names.
+    public static PostgresServers start18(int standbys, String... settings) throws IOException {
+        return start(programs18(), standbys, settings);
+    }
+
+    /// Returns the folder of PostgreSQL 18's programs, such as its `pg_dump`.
+    public static Path programs18() throws IOException {
+        var folder = System.getenv("PG18_BIN");
+        if (folder == null) {
+            throw new IOException("PG18_BIN does not name the programs of PostgreSQL 18");
+        }
+        return Path.of(folder);
+    }
+
+    private static PostgresServers start(Path programs, int standbys, String... settings)
+            throws IOException {
         var home = Directories.temporary("postgres");
         var servers =
-                new PostgresServers(programs(), home, Ports.freeBlock(standbys + 1), standbys + 1);
+                new PostgresServers(programs, home, Ports.freeBlock(standbys + 1), standbys + 1);
         Runtime.getRuntime().addShutdownHook(servers.onExit);
         try {
             servers.startAll(settings);
