@@ -3,12 +3,15 @@ package dev.mainstay.server.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.sql.session.DiscardingClient;
+import dev.mainstay.sql.session.InternalSession;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +99,14 @@ class ParkedSessionTest {
         assertThat(List.of(loader.next(), loader.next(), loader.next())).endsWith("CopyIn(0)");
         sessions.terminateAll();
         assertThat(loader.next()).contains("57P01");
+    }
+
+    @Test
+    void aBackgroundJob_beginsNoStatementWhileTheNodeStops() {
+        sessions.terminateAll();
+        try (var job = new InternalSession(sessions, new DiscardingClient(), Map.of())) {
+            assertThatThrownBy(() -> job.query("select 1")).hasMessageContaining("terminating");
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// belongs to one thread.
 public final class InternalSession implements AutoCloseable {
 
+    private final Sessions node;
     private final Session session;
 
     private record TextArguments(List<String> values) implements BoundArguments {
@@ -38,6 +39,7 @@ public final class InternalSession implements AutoCloseable {
     /// code.
     public InternalSession(
             Sessions node, String database, SessionClient client, Map<String, String> settings) {
+        this.node = node;
         var superuser =
                 Objects.requireNonNull(node.currentCatalog().role(BuiltInObjects.SUPERUSER));
         session =
@@ -50,6 +52,7 @@ public final class InternalSession implements AutoCloseable {
 
     /// Opens a session on behalf of a user. Call [#begin] next.
     public InternalSession(Sessions node, Login login, SessionClient client) {
+        this.node = node;
         session = node.open(login, client, ConnectionSlots.Kind.INTERNAL);
     }
 
@@ -62,6 +65,7 @@ public final class InternalSession implements AutoCloseable {
     ///
     /// @param arguments the texts of `$1`, `$2` and so on
     public void query(String statement, String... arguments) {
+        node.requireRunning();
         try {
             if (arguments.length == 0) {
                 session.query(statement);

@@ -64,6 +64,10 @@ public final class Sessions implements Backends, AutoCloseable {
     public final Map<Integer, SubscriptionStatus> subscriptions = new ConcurrentHashMap<>();
 
     private final LsnSamples written = new LsnSamples();
+
+    /// Set by the thread that stops the node.
+    private volatile boolean isStopping;
+
     final SnapshotEviction eviction = new SnapshotEviction();
     final AnnouncedSwaps swaps = new AnnouncedSwaps();
 
@@ -383,7 +387,17 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// Terminates all sessions, because the node stops.
     public void terminateAll() {
+        isStopping = true;
         open.values().forEach(Session::terminate);
+    }
+
+    /// Throws 57P01 after [#terminateAll]. A background job that began another statement would wait
+    /// for a leader, and keep the store open with its snapshot.
+    void requireRunning() {
+        if (isStopping) {
+            throw new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        }
     }
 
     @Override
