@@ -119,7 +119,8 @@ public enum Feature {
     /// Stored SQL gives the field names of a whole row whose columns need other aliases.
     FIELD_NAMES(4, "field names in a stored query"),
 
-    /// Stored SQL has a form or calls a built-in function that PostgreSQL 15 lacks.
+    /// Stored SQL has a form, calls a built-in function or reads a catalog that PostgreSQL 15
+    /// lacks; or a stored setting is `ha.postgres_version`.
     NEWER_SQL(4, "SQL of PostgreSQL 16 or later in a stored definition"),
 
     /// Statistics objects, and what ANALYZE computes for them.

@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.PastCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
@@ -196,7 +197,7 @@ public final class AccessControl {
 
     /// Returns whether every role may read a column of a relation; 0 stands for all columns.
     public static boolean isPublic(Relation relation, int column) {
-        return relation.oid() == BuiltInObjects.CLASS_SUBSCRIPTION
+        return Shape18.shownOid(relation.oid()) == BuiltInObjects.CLASS_SUBSCRIPTION
                 ? column != 0
                         && column != Objects.requireNonNull(relation.column("subconninfo")).number()
                 : isPublic(relation);

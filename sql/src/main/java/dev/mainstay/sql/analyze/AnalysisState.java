@@ -112,8 +112,12 @@ final class AnalysisState {
 
     private static final List<Integer> STORED_PATH = List.of(11);
 
-    @SuppressWarnings("ReferenceEquality") // A session's path may have the same schemas.
     boolean isStoredText() {
+        return isStored(searchPath);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A session's path may have the same schemas.
+    static boolean isStored(List<Integer> searchPath) {
         return searchPath == STORED_PATH;
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -131,7 +132,7 @@ final class ColumnLookup {
             if (known == null) {
                 return null;
             }
-            relation = known.oid();
+            relation = Shape18.shownOid(known.oid());
         }
         int levelsUp = 0;
         for (QueryScope at = scope; at != null; at = at.parent) {
@@ -151,7 +152,10 @@ final class ColumnLookup {
             QueryScope scope, int relation, String name, int location) {
         NamespaceItem found = null;
         for (var item : scope.namespace) {
-            boolean fits = relation == 0 ? item.alias().equals(name) : item.relation() == relation;
+            boolean fits =
+                    relation == 0
+                            ? item.alias().equals(name)
+                            : Shape18.shownOid(item.relation()) == relation;
             if (!fits || !item.isTableVisible() || (item.isLateralOnly() && !scope.isLateral)) {
                 continue;
             }

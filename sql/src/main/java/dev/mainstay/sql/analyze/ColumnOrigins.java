@@ -1,5 +1,6 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
@@ -23,9 +24,11 @@ final class ColumnOrigins {
         int column = variable.attribute();
         return switch (at.entry(variable.entry())) {
             case RangeEntry.Table table ->
-                    new Origin(table.relation(), table.past() == null ? column : 0);
+                    new Origin(
+                            Shape18.shownOid(table.relation()), table.past() == null ? column : 0);
             // Clients see the view as the origin, not the table below it.
-            case RangeEntry.Subquery view when view.view() != 0 -> new Origin(view.view(), column);
+            case RangeEntry.Subquery view when view.view() != 0 ->
+                    new Origin(Shape18.shownOid(view.view()), column);
             case RangeEntry.Subquery subquery -> ofTarget(subquery.query(), column);
             case RangeEntry.Join join ->
                     column > 0 && join.expressions().get(column - 1) instanceof Expr.Var inner

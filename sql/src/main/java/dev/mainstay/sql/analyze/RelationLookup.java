@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.RelationKind;
@@ -14,7 +15,20 @@ final class RelationLookup {
 
     private RelationLookup() {}
 
+    /// Returns the relation in the session's shape, or null. Stored SQL keeps the shape in which it
+    /// was written.
     static @Nullable Relation find(AnalysisState analysis, @Nullable String schema, String name) {
+        if (analysis.isStoredText() && Shape18.SCHEMA.equals(schema)) {
+            return Shape18.named(name);
+        }
+        var found = inAnyShape(analysis, schema, name);
+        return found != null && analysis.searchPath.contains(Shape18.PATH_MARK)
+                ? Shape18.of(found)
+                : found;
+    }
+
+    private static @Nullable Relation inAnyShape(
+            AnalysisState analysis, @Nullable String schema, String name) {
         var catalog = analysis.catalog;
         if (schema != null) {
             var namespace = catalog.namespace(schema);

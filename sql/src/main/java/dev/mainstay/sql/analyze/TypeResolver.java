@@ -1,10 +1,13 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,21 @@ public final class TypeResolver {
     static @Nullable PgType find(
             List<String> names, CatalogView catalog, List<Integer> searchPath, int position) {
         var qualified = QualifiedName.of(names, catalog);
+        if (Shape18.SCHEMA.equals(qualified.schema()) && AnalysisState.isStored(searchPath)) {
+            return Types.ofVariant(qualified.name());
+        }
+        var type = inAnyShape(qualified, catalog, searchPath, position);
+        var variant =
+                type != null
+                                && type.namespace() == BuiltInObjects.PG_CATALOG
+                                && searchPath.contains(Shape18.PATH_MARK)
+                        ? Types.ofVariant(type.name())
+                        : null;
+        return variant == null ? type : variant;
+    }
+
+    private static @Nullable PgType inAnyShape(
+            QualifiedName qualified, CatalogView catalog, List<Integer> searchPath, int position) {
         var schema = qualified.schema();
         if (schema != null) {
             return catalog.type(

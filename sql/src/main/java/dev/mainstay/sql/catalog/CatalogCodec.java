@@ -6,6 +6,7 @@ import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.ByteBuffer;
@@ -218,6 +219,11 @@ public final class CatalogCodec {
                         to.uses(
                                 Feature.TRANSACTION_TIMEOUT,
                                 name.toLowerCase(Locale.ROOT).startsWith("transaction_timeout")));
+        values.keySet()
+                .forEach(name ->
+                        to.uses(
+                                Feature.NEWER_SQL,
+                                name.toLowerCase(Locale.ROOT).startsWith("ha.postgres_version")));
         return to.texts(values);
     }
 
@@ -356,6 +362,7 @@ public final class CatalogCodec {
                 .number(type.owner())
                 .number(type.array())
                 .list(type.labels(), CatalogCodec::label)
+                .uses(Feature.NEWER_SQL, Types.isOfVariant(type.base()))
                 .number(type.base())
                 .number(type.baseTypmod())
                 .number(type.dimensions())

@@ -258,13 +258,19 @@ public final class CatalogSnapshot implements CatalogView {
 
     @Override
     public @Nullable Relation relation(int oid) {
-        return read(CatalogLookup.RELATION, oid).relations.get(oid);
+        var variant = Shape18.variant(oid);
+        return variant != null
+                ? variant.relation()
+                : read(CatalogLookup.RELATION, oid).relations.get(oid);
     }
 
     @Override
     public @Nullable Relation relation(int namespace, String name) {
         var key = new Name(namespace, name);
-        return read(CatalogLookup.RELATION_BY_NAME, key).relationNames.get(key);
+        var found = read(CatalogLookup.RELATION_BY_NAME, key).relationNames.get(key);
+        return found == null && namespace == BuiltInObjects.PG_CATALOG && hasShape18()
+                ? Shape18.added(name)
+                : found;
     }
 
     @Override

@@ -223,6 +223,12 @@ public interface CatalogView {
     /// included.
     List<Integer> searchPath();
 
+    /// Returns whether the session sees the system catalogs of PostgreSQL 18, and not those of 15.
+    /// That is a part of the search path, so a [#derived] value must not depend on it.
+    default boolean hasShape18() {
+        return searchPath().contains(Shape18.PATH_MARK);
+    }
+
     /// Returns the schema in which unqualified names are created, or 0 if there is none.
     int creationNamespace();
 

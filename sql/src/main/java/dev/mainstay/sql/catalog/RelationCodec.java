@@ -15,6 +15,7 @@ import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
 import java.util.Set;
@@ -178,6 +179,7 @@ final class RelationCodec {
 
     private static void column(CatalogFieldWriter to, Column column) {
         to.uses(Feature.TEXT_SEARCH, TEXT_SEARCH_TYPES.contains(column.type()))
+                .uses(Feature.NEWER_SQL, Types.isOfVariant(column.type()))
                 .number(column.number())
                 .text(column.name())
                 .number(column.type())

@@ -5,6 +5,7 @@ import dev.mainstay.sql.kind.ParallelSafety;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
 
@@ -21,6 +22,7 @@ final class RoutineCodec {
                 .number(routine.owner())
                 .text(routine.language())
                 .list(routine.parameters(), RoutineCodec::parameter)
+                .uses(Feature.NEWER_SQL, routine.hasType(Types::isOfVariant))
                 .number(routine.returnType())
                 .flag(routine.returnsSet())
                 .letter(routine.volatility().letter())

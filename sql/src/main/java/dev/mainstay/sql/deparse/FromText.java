@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.SqlJsonForm;
@@ -75,7 +76,11 @@ final class FromText {
         if (relation != 0) {
             out.add(entry instanceof RangeEntry.Table table && table.isOnly() ? "ONLY " : "");
             var found = out.names.relation(relation);
-            out.add(out.names.qualified(found, isCte(found.name())));
+            if (out.names.objects().marksShape(found)) {
+                out.requireNewerSql().add(Shape18.SCHEMA + "." + found.name());
+            } else {
+                out.add(out.names.qualified(found, isCte(found.name())));
+            }
             isNamed = !found.name().equals(level.table(number));
         } else {
             switch (entry) {

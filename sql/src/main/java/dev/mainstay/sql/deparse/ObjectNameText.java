@@ -3,6 +3,7 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.Procedure;
@@ -10,6 +11,7 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
+import dev.mainstay.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
 /// Formats object names for SQL text. For display, a name gets its schema if the search path would
@@ -45,6 +47,11 @@ public final class ObjectNameText {
                         table.namespace(),
                         index.name(),
                         catalog.isVisible(table.namespace(), index.name()));
+    }
+
+    /// Returns whether a relation's name must say that it has the shape of PostgreSQL 18.
+    boolean marksShape(Relation relation) {
+        return isForStorage && Shape18.variant(relation.oid()) != null;
     }
 
     public String relation(Relation relation) {
@@ -125,6 +132,9 @@ public final class ObjectNameText {
         var element = element(type);
         if (element != null) {
             return type(element, typmod) + "[]";
+        }
+        if (isForStorage && Types.isOfVariant(type.oid())) {
+            return Shape18.SCHEMA + "." + type.name();
         }
         return type.namespace() == PG_CATALOG
                 ? TypeNames.format(type, typmod)

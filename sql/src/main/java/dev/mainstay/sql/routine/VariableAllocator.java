@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.TypeKind;
@@ -127,7 +128,8 @@ final class VariableAllocator {
         if (relation == null) {
             throw ObjectErrors.noRelation(table);
         }
-        var column = relation.column(names.getLast());
+        var column =
+                (catalog.hasShape18() ? Shape18.of(relation) : relation).column(names.getLast());
         if (column == null) {
             throw ObjectErrors.noColumn(names.getLast(), table);
         }

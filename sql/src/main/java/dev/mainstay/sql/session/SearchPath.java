@@ -3,7 +3,9 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.sql.setting.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,9 @@ final class SearchPath {
         }
         if (temporary != 0 && !path.contains(temporary)) {
             path.addFirst(temporary);
+        }
+        if (context.settings.version() == ServerVersion.V18) {
+            path.add(Shape18.PATH_MARK);
         }
         return snapshot.withSearchPath(path, creation);
     }

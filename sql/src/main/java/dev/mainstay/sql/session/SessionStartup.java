@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Comparator;
 import java.util.Map;
@@ -28,6 +29,9 @@ public final class SessionStartup {
     public void begin(Role role, Map<String, String> startupParameters) {
         var catalog = context.node.currentCatalog(context.databaseOid);
         checkAdmitted(catalog, role);
+        // A client reads the version once, so a later ALTER SYSTEM must not change it.
+        context.settings.setDefaultUnchecked(
+                ServerVersion.SETTING, context.settings.get(ServerVersion.SETTING));
         applyStored(catalog, role);
         try {
             context.identity.checkRole(catalog, context.settings.get("role"));

@@ -60,6 +60,8 @@ public final class SettingHooks implements SessionSettings.Session {
                                     || !context.settings.get(AsOfSetting.NAME).isEmpty());
             case "transaction_deferrable" -> onOff(context.modes.current().isDeferrable());
             case "seed" -> "unavailable";
+            case "server_version" -> context.settings.version().shown();
+            case "server_version_num" -> context.settings.version().number();
             case "lc_collate" -> context.env.latestCatalog().currentDatabase().collate();
             case "lc_ctype" -> {
                 var catalog = context.env.latestCatalog();

@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.setting.ServerVersion;
 
 /// The catalog of a running statement. Its definitions are fixed, but its search path follows the
 /// settings, which a function may change, and so may a SET between two FETCHes.
@@ -43,7 +44,8 @@ final class StatementCatalog {
         changes = context.settings.changes();
         var newSetting = context.settings.getCached("search_path");
         int newRole = context.identity.currentRole();
-        if ((newRole != role || !newSetting.equals(setting))
+        boolean isAt18 = context.settings.version() == ServerVersion.V18;
+        if ((newRole != role || !newSetting.equals(setting) || isAt18 != catalog.hasShape18())
                 && catalog instanceof CatalogSnapshot snapshot) {
             setting = newSetting;
             role = newRole;

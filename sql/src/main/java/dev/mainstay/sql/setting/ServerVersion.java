@@ -1,21 +1,44 @@
 package dev.mainstay.sql.setting;
 
-/// The PostgreSQL version that this server reports. Clients choose their catalog queries by it.
-public final class ServerVersion {
+import java.util.Locale;
 
-    /// `server_version`; drivers read the number in front.
-    public static final String SHOWN = "15.18 (Mainstay)";
+/// The PostgreSQL versions that this server can report. Clients choose their catalog queries by it.
+public enum ServerVersion {
+    V15(15, 18),
+    V18(18, 6);
 
-    /// `server_version_num`.
-    public static final String NUMBER = "150018";
+    /// The setting that chooses the version of a session.
+    public static final String SETTING = "ha.postgres_version";
 
-    /// The result of `version()`.
-    public static final String FULL =
-            "PostgreSQL 15.18 (Mainstay) on "
-                    + System.getProperty("os.arch", "unknown").replace("amd64", "x86_64")
-                    + "-"
-                    + System.getProperty("os.name", "unknown").toLowerCase(java.util.Locale.ROOT)
-                    + ", compiled by OpenJDK, 64-bit";
+    private final int major;
+    private final int minor;
 
-    private ServerVersion() {}
+    ServerVersion(int major, int minor) {
+        this.major = major;
+        this.minor = minor;
+    }
+
+    /// Returns the version that a value of [#SETTING] stands for.
+    public static ServerVersion of(String setting) {
+        return setting.equals("18") ? V18 : V15;
+    }
+
+    /// Returns `server_version`; drivers read the number in front.
+    public String shown() {
+        return major + "." + minor + " (Mainstay)";
+    }
+
+    /// Returns `server_version_num`.
+    public String number() {
+        return Integer.toString(major * 10_000 + minor);
+    }
+
+    /// Returns the result of `version()`.
+    public String full() {
+        return "PostgreSQL %s on %s-%s, compiled by OpenJDK, 64-bit"
+                .formatted(
+                        shown(),
+                        System.getProperty("os.arch", "unknown").replace("amd64", "x86_64"),
+                        System.getProperty("os.name", "unknown").toLowerCase(Locale.ROOT));
+    }
 }

@@ -140,6 +140,11 @@ public final class SessionSettings {
         return value;
     }
 
+    /// Returns the version that the session reports, and whose catalogs it shows.
+    public ServerVersion version() {
+        return ServerVersion.of(getCached(ServerVersion.SETTING));
+    }
+
     public boolean isOn(String name) {
         return get(name).equals("on");
     }

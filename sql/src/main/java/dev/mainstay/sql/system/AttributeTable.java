@@ -62,7 +62,7 @@ final class AttributeTable {
                 system(request, relation, i);
             }
         }
-        for (var column : relation.columns()) {
+        for (var column : request.columns(relation)) {
             var name = name(column);
             if (request.wants(NAME, name)) {
                 column(request, relation, column, name);
@@ -99,13 +99,13 @@ final class AttributeTable {
                             .flag(true)
                             .int4(0)
                             .oid(0)
-                            .nulls(4));
+                            .nulls(5));
         }
     }
 
     private static SystemRowBuilder start(SystemScan request, int relation, String name, int type) {
         assert request.pins() != null;
-        return new SystemRowBuilder(26).oid(relation).text(name).oid(type);
+        return new SystemRowBuilder(27).oid(relation).text(name).oid(type);
     }
 
     /// Adds the columns from `attlen` to `attcompression`.
@@ -138,7 +138,8 @@ final class AttributeTable {
         var statistics = settings.getOrDefault("statistics", column.isDropped() ? "0" : "-1");
         settings.keySet().removeAll(OWN_COLUMNS);
         var cells = start(request, relation.oid(), name, column.isDropped() ? 0 : column.type());
-        cells.int4(Integer.parseInt(statistics));
+        int target = Integer.parseInt(statistics);
+        cells.int4(target);
         shape(
                 request,
                 cells,
@@ -166,8 +167,9 @@ final class AttributeTable {
                 .nulls(1);
         request.add(
                 cells.anyArray(
-                        catalog.type(column.type()),
-                        missing == null ? List.of() : List.of(missing)));
+                                catalog.type(column.type()),
+                                missing == null ? List.of() : List.of(missing))
+                        .value(target < 0 || column.isDropped() ? null : target));
     }
 
     private static void index(SystemScan request, Relation table, Index index) {
@@ -208,6 +210,6 @@ final class AttributeTable {
                         .flag(true)
                         .int4(0)
                         .oid(collation)
-                        .nulls(4));
+                        .nulls(5));
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogReads;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.memory.CacheBudget;
 import dev.mainstay.sql.memory.DeepSize;
 import dev.mainstay.sql.type.Oids;
@@ -105,10 +106,11 @@ final class CachedRelation implements SystemScan.Table {
     @Override
     public Iterator<@Nullable Object[]> open(SystemScan request) {
         var catalog = request.catalog();
-        var entry = (Entry) catalog.derived().computeIfAbsent(name, _ -> new Entry());
+        var key = catalog.hasShape18() ? Shape18.SCHEMA + "." + name : name;
+        var entry = (Entry) catalog.derived().computeIfAbsent(key, _ -> new Entry());
         var rows = value(entry.rows);
         if (rows == null) {
-            var latest = catalog.retained("rows of " + name, Latest::new);
+            var latest = catalog.retained("rows of " + key, Latest::new);
             int relations = catalog.relationCount();
             boolean fits = relations < latest.tooLargeAt - latest.tooLargeAt / 4;
             int cost =

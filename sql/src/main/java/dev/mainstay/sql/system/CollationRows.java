@@ -29,7 +29,7 @@ final class CollationRows {
         var catalog = request.catalog();
         boolean isLibc = collation.provider() == Collation.LIBC;
         request.add(
-                new SystemRowBuilder(11)
+                new SystemRowBuilder(12)
                         .oid(collation.oid())
                         .text(collation.name())
                         .oid(collation.namespace())
@@ -43,6 +43,10 @@ final class CollationRows {
                                         ? catalog.ctypeIn(catalog.databaseOid(), collation.ctype())
                                         : null)
                         .value(collation.provider() == Collation.ICU ? collation.locale() : null)
-                        .value(collation.version()));
+                        .value(collation.version())
+                        .value(
+                                isLibc || collation.oid() == Collation.DEFAULT
+                                        ? null
+                                        : collation.locale()));
     }
 }

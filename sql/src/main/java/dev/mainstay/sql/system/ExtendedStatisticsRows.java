@@ -19,7 +19,7 @@ final class ExtendedStatisticsRows {
             boolean hasExpressions = !object.expressions().isEmpty();
             var kinds = (object.kinds() + (hasExpressions ? "e" : "")).chars().boxed().toList();
             request.add(
-                    new SystemRowBuilder(9)
+                    new SystemRowBuilder(10)
                             .oid(object.oid())
                             .oid(object.table())
                             .text(object.name())
@@ -32,7 +32,8 @@ final class ExtendedStatisticsRows {
                                             Oids.INTERNAL_CHAR,
                                             kinds,
                                             kind -> Character.toString(kind)))
-                            .text(hasExpressions ? String.join(", ", object.expressions()) : null));
+                            .text(hasExpressions ? String.join(", ", object.expressions()) : null)
+                            .value(object.target() < 0 ? null : object.target()));
         }
     }
 }

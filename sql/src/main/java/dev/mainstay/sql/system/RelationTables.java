@@ -37,7 +37,8 @@ final class RelationTables {
                 catalog.namespaces().forEach(each -> classes(request, each.oid(), name));
             }
         } else if (request.oid(OID) == null && namespace != null) {
-            catalog.relationsIn(namespace).forEach(relation -> classes(request, relation));
+            request.withAdded(catalog.relationsIn(namespace))
+                    .forEach(relation -> classes(request, relation));
         } else {
             request.relationsWith(OID).forEach(relation -> classes(request, relation));
         }
@@ -89,7 +90,7 @@ final class RelationTables {
                         .flag(false)
                         .letter(persistence(relation).letter())
                         .letter(kind.letter())
-                        .int2(relation.columns().size())
+                        .int2(request.columns(relation).size())
                         .int2(checks(relation))
                         .flag(relation.definition() != null)
                         .flag(

@@ -2,6 +2,7 @@ package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.type.Interval;
@@ -111,11 +112,13 @@ final class ServerTables {
             if (table == null) {
                 return;
             }
+            var columns = Shape18.computedColumns(table);
             for (var values : server.rows(relation)) {
-                @Nullable Object[] row = new @Nullable Object[table.columns().size()];
-                for (var column : table.columns()) {
+                @Nullable Object[] row = new @Nullable Object[columns.size()];
+                for (int i = 0; i < row.length; i++) {
+                    var column = columns.get(i);
                     var value = values.get(column.name());
-                    row[column.number() - 1] =
+                    row[i] =
                             value == null && hasCounters(relation, values.get("queryid") != null)
                                     ? zero(column.type())
                                     : value;

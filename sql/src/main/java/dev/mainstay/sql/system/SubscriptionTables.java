@@ -41,7 +41,7 @@ final class SubscriptionTables {
         for (var one : all(request)) {
             var options = one.options();
             request.add(
-                    new SystemRowBuilder(14)
+                    new SystemRowBuilder(15)
                             .oid(one.oid())
                             .oid(one.database())
                             .int8(store(request, one).skipLsn())
@@ -55,7 +55,8 @@ final class SubscriptionTables {
                             .text(one.connInfo())
                             .text(one.slot())
                             .text(options.synchronousCommit())
-                            .textArray(one.publications()));
+                            .textArray(one.publications())
+                            .letter(options.isStreaming() ? 't' : 'f'));
         }
     }
 

@@ -4,6 +4,7 @@ import static dev.mainstay.sql.system.ServerTables.served;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.service.SystemTables;
 import java.util.ArrayList;
@@ -39,7 +40,12 @@ public final class SystemCatalog implements SystemTables {
                             .flag(state.isCalled())
                             .build());
         } else if (table != null) {
-            return table.open(new SystemScan(pins, env));
+            var variant = Shape18.variant(relation);
+            return variant == null
+                    ? table.open(new SystemScan(pins, env))
+                    : new VariantRows(
+                            variant,
+                            table.open(new SystemScan(VariantRows.basePins(variant, pins), env)));
         }
         return rows.iterator();
     }

@@ -1,7 +1,9 @@
 package dev.mainstay.sql.system;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.Env;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One scan of a system relation: the pinned column values, and the consumer of the rows.
@@ -59,7 +62,15 @@ record SystemScan(
 
     /// Returns the relations to visit if no pin names one.
     Collection<Relation> relations() {
-        return part == null ? catalog.relations() : part;
+        var stored = part == null ? catalog.relations() : part;
+        return wantsOtherObjects() ? withAdded(stored) : stored;
+    }
+
+    /// Adds the system relations that only the session's shape has.
+    Collection<Relation> withAdded(Collection<Relation> relations) {
+        return catalog.hasShape18()
+                ? Stream.concat(relations.stream(), Shape18.added().stream()).toList()
+                : relations;
     }
 
     /// Returns the relation, or the table of the index, whose oid the scan pins in this column.
@@ -72,6 +83,11 @@ record SystemScan(
         var relation = catalog.relation(pinned);
         var table = relation == null ? catalog.tableOfIndex(pinned) : relation;
         return table == null ? List.of() : List.of(table);
+    }
+
+    /// Returns the columns that the session sees in a relation.
+    List<Column> columns(Relation relation) {
+        return (catalog.hasShape18() ? Shape18.of(relation) : relation).columns();
     }
 
     /// Returns whether the scan wants the rows that describe no relation.

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's built-in types, including the row types of its catalogs. User-defined types come
@@ -16,9 +17,16 @@ import org.jspecify.annotations.Nullable;
 /// the catalog knows whether they exist, and their schema.
 public final class Types {
 
+    /// The first oid of the seed `shape18`. A relation's row type and array type follow its oid.
+    private static final int FIRST_VARIANT = 15_000;
+
     private static final Map<Integer, PgType> BUILT_IN = new Loader().load();
     private static final List<PgType> CORE =
-            BUILT_IN.values().stream().filter(type -> type.oid() < Oids.FIRST_USER_OID).toList();
+            BUILT_IN.values().stream().filter(type -> type.oid() < FIRST_VARIANT).toList();
+    private static final Map<String, PgType> VARIANTS =
+            BUILT_IN.values().stream()
+                    .filter(type -> isOfVariant(type.oid()))
+                    .collect(Collectors.toMap(PgType::name, type -> type));
 
     private Types() {}
 
@@ -38,7 +46,17 @@ public final class Types {
         return Objects.requireNonNull(of(oid), () -> "no type " + oid);
     }
 
-    /// Returns all types but those of extensions.
+    /// Returns whether a type describes the rows of a system relation in PostgreSQL 18's shape.
+    public static boolean isOfVariant(int oid) {
+        return oid >= FIRST_VARIANT && oid < Oids.FIRST_USER_OID;
+    }
+
+    /// Returns the type that has this name in PostgreSQL 18's shape alone, or null.
+    public static @Nullable PgType ofVariant(String name) {
+        return VARIANTS.get(name);
+    }
+
+    /// Returns all types but those of extensions and variants.
     public static Collection<PgType> all() {
         return CORE;
     }
@@ -58,7 +76,57 @@ public final class Types {
                 rows.put(row.oid("oid"), row);
             }
             rows.keySet().forEach(this::type);
+            var named = new HashMap<String, PgType>();
+            types.values().forEach(type -> named.put(type.name(), type));
+            Seed.of("shape18").rows().stream()
+                    .filter(column -> named.containsKey(column.text("relname")))
+                    .collect(Collectors.groupingBy(column -> column.oid("oid")))
+                    .forEach((oid, columns) ->
+                            addVariant(
+                                    oid,
+                                    columns,
+                                    Objects.requireNonNull(
+                                            named.get(columns.getFirst().text("relname")))));
             return Map.copyOf(types);
+        }
+
+        private void addVariant(int relation, List<Seed.Row> columns, PgType base) {
+            var fields =
+                    columns.stream()
+                            .map(column -> new RecordCodec.Field(type(column.oid("atttypid")), -1))
+                            .toList();
+            var row =
+                    like(
+                            base,
+                            relation + 1,
+                            0,
+                            relation + 2,
+                            relation,
+                            new RecordCodec(relation + 1, fields));
+            types.put(row.oid(), row);
+            types.put(
+                    row.array(),
+                    like(type(base.array()), row.array(), row.oid(), 0, 0, new ArrayCodec(row)));
+        }
+
+        private static PgType like(
+                PgType base, int oid, int element, int array, int relation, Codec codec) {
+            return new PgType(
+                    oid,
+                    base.namespace(),
+                    base.name(),
+                    base.kind(),
+                    base.length(),
+                    base.category(),
+                    false,
+                    ',',
+                    element,
+                    array,
+                    relation,
+                    0,
+                    -1,
+                    false,
+                    codec);
         }
 
         private PgType type(int oid) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -9,6 +10,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -80,18 +82,21 @@ final class SystemRows implements Rows {
         if (attribute == 0) {
             return whole(row);
         }
-        return attribute == TABLE_OID ? (Object) Integer.toUnsignedLong(scan.relation()) : null;
+        return attribute == TABLE_OID
+                ? (Object) Integer.toUnsignedLong(Shape18.shownOid(scan.relation()))
+                : null;
     }
 
     private PgRecord whole(@Nullable Object[] row) {
         var relation = execution.catalog().relation(scan.relation());
         if (types == null) {
             types = new ArrayList<>();
-            for (int i = 0; relation != null && i < row.length; i++) {
+            for (int i = 0; relation != null && i < relation.columns().size(); i++) {
                 types.add(execution.type(relation.column(i + 1).type()));
             }
         }
-        return new PgRecord(relation == null ? 0 : relation.rowType(), types, row.clone());
+        return new PgRecord(
+                relation == null ? 0 : relation.rowType(), types, Arrays.copyOf(row, types.size()));
     }
 
     @Override

@@ -31,7 +31,13 @@ public final class SessionFunctions {
     private SessionFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.zero("pgsql_version", _ -> ServerVersion.FULL)
+        builtins.zero(
+                        "pgsql_version",
+                        call ->
+                                ServerVersion.of(
+                                                String.valueOf(
+                                                        call.env().setting(ServerVersion.SETTING)))
+                                        .full())
                 .two(
                         "ha_current_of",
                         (call, cursor, table) ->
