@@ -100,6 +100,9 @@ public enum Feature {
     /// The extensions `ltree` and `fuzzystrmatch`.
     LTREE(4, "this extension"),
 
+    /// A session has a cancel key of more than four bytes, which an older node would not forward.
+    LONG_CANCEL_KEYS(4, "a long cancel key"),
+
     /// A node tells the leader the `deadlock_timeout` of its lock owners.
     DEADLOCK_TIMEOUTS(4, "deadlock_timeout on a follower"),
 

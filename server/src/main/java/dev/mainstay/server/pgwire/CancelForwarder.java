@@ -2,10 +2,10 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class CancelForwarder implements PgPort.RemoteCancel {
 
     private static final Logger LOG = LoggerFactory.getLogger(CancelForwarder.class);
-    private static final int CANCEL = 80_877_102;
-    private static final int MESSAGE_BYTES = 16;
+    private static final int HEADER_BYTES = 12;
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int NODES = 2_048;
 
@@ -34,7 +33,7 @@ public final class CancelForwarder implements PgPort.RemoteCancel {
     }
 
     @Override
-    public void cancel(int node, int processId, int key) {
+    public void cancel(int node, int processId, CancelKey key) {
         for (var member : membership.get().members()) {
             if (number(member.id()) == node && !member.id().equals(self)) {
                 send(member.sqlAddress(), processId, key);
@@ -42,7 +41,7 @@ public final class CancelForwarder implements PgPort.RemoteCancel {
         }
     }
 
-    private static void send(String address, int processId, int key) {
+    private static void send(String address, int processId, CancelKey key) {
         int colon = address.lastIndexOf(':');
         var to =
                 new InetSocketAddress(
@@ -50,12 +49,14 @@ public final class CancelForwarder implements PgPort.RemoteCancel {
                         Integer.parseInt(address.substring(colon + 1)));
         try (var socket = new Socket()) {
             socket.connect(to, TIMEOUT_MILLIS);
-            var out = new DataOutputStream(socket.getOutputStream());
-            out.writeInt(MESSAGE_BYTES);
-            out.writeInt(CANCEL);
-            out.writeInt(processId);
-            out.writeInt(key);
-            out.flush();
+            var secret = key.bytes();
+            var request = ByteBuffer.allocate(HEADER_BYTES + secret.length);
+            request.putInt(request.capacity()).putInt(StartupPackets.CANCEL).putInt(processId);
+            socket.getOutputStream().write(request.put(secret).array());
+            // A client sends its next statement once its own request is closed. That statement must
+            // not overtake this request, so wait until the other node has handled it.
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            var _ = socket.getInputStream().read();
         } catch (IOException e) {
             LOG.debug("a statement on another node could not be cancelled", e);
         }

@@ -116,6 +116,11 @@ final class ClientSocket {
         }
     }
 
+    /// See [TcpTransport#isInputWaiting]. Any thread.
+    boolean isInputWaiting() {
+        return tcp.isInputWaiting();
+    }
+
     void setTimeout(int millis) {
         timeoutMillis = millis;
     }

@@ -110,7 +110,9 @@ final class MessageLoop {
                 throw idleTimeout();
             }
             // Comes first, so that a termination is either seen here or kept as a cancel request.
-            session.beginMessage();
+            if (type != SILENT) {
+                session.beginMessage();
+            }
             if (isEnding.getAsBoolean()) {
                 throw ending();
             }

@@ -82,6 +82,11 @@ final class MessageReader {
         return next < end;
     }
 
+    /// See [TcpTransport#isInputWaiting]. Any thread.
+    boolean isInputWaiting() {
+        return stream.isInputWaiting();
+    }
+
     /// Returns whether [#readMessage] will find its message in the buffer.
     boolean hasWholeMessage() {
         return end - next > Integer.BYTES && intAt(next + 1) < end - next;

@@ -241,6 +241,11 @@ final class PgClient implements SessionClient {
     }
 
     @Override
+    public boolean hasUnreadInput() {
+        return in.isInputWaiting();
+    }
+
+    @Override
     public void terminate() {
         onTerminate.run();
     }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Objects;
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class PgConnection implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PgConnection.class);
-    private static final SecureRandom RANDOM = new SecureRandom();
+
     private static final long AUTHENTICATION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /// A terminated session waits this long for a client that does not read.
@@ -55,7 +54,6 @@ final class PgConnection implements Runnable {
     private final MessageWriter out;
     private final PgTls encryption;
     private final PgClient client;
-    private final int key = RANDOM.nextInt();
 
     /// Guards the output. The connection's thread holds it except while it waits for the client.
     private final ReentrantLock writing = new ReentrantLock();
@@ -101,10 +99,6 @@ final class PgConnection implements Runnable {
 
     boolean isAuthenticated() {
         return isAuthenticated;
-    }
-
-    int key() {
-        return key;
     }
 
     /// What a thread does for the connection.
@@ -254,9 +248,10 @@ final class PgConnection implements Runnable {
             client.allowStreams(new ReplicationStream(in, out, incoming, waiting, this::close));
         }
         new SessionStartup(session).begin(role, startup.parameters());
-        port.remember(session.processId(), this);
+        var key = CancelKey.random(startup.takesLongKey() && sessions.allowsLongCancelKeys());
+        port.remember(session.processId(), key);
         client.reportSettings(session);
-        out.begin('K').putInt(session.processId()).putInt(key).finish();
+        out.begin('K').putInt(session.processId()).put(key.bytes()).finish();
         client.ready(session);
         var opened =
                 new MessageLoop(session, client, port, incoming, in, out, writing, () -> isEnding);

@@ -40,7 +40,7 @@ public final class PgPort implements AutoCloseable {
     /// Cancels a session of another node, by its process id and secret key.
     @FunctionalInterface
     public interface RemoteCancel {
-        void cancel(int node, int processId, int key);
+        void cancel(int node, int processId, CancelKey key);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(PgPort.class);
@@ -83,7 +83,7 @@ public final class PgPort implements AutoCloseable {
 
     private final Executor threads;
     private final ThrottledWarnings warnings = new ThrottledWarnings();
-    private final Map<Integer, PgConnection> byProcess = new ConcurrentHashMap<>();
+    private final Map<Integer, CancelKey> cancelKeys = new ConcurrentHashMap<>();
     private final PendingConnections pending = new PendingConnections(PENDING_MAX, PENDING_GRACE);
 
     /// The connections that were accepted although file handles were short, the oldest first.
@@ -357,23 +357,23 @@ public final class PgPort implements AutoCloseable {
         return auth.tls != null && auth.isTlsRequired && !auth.isLocal.test(address);
     }
 
-    void remember(int processId, PgConnection connection) {
-        byProcess.put(processId, connection);
+    void remember(int processId, CancelKey key) {
+        cancelKeys.put(processId, key);
     }
 
     void forget(int processId) {
-        byProcess.remove(processId);
+        cancelKeys.remove(processId);
     }
 
     /// Handles a CancelRequest. There is no response, whether or not the key is right.
-    void cancel(int processId, int key) {
+    void cancel(int processId, CancelKey key) {
         int node = Sessions.nodeOf(processId);
         if (node != sessions.node()) {
             remoteCancel.cancel(node, processId, key);
             return;
         }
-        var connection = byProcess.get(processId);
-        if (connection != null && connection.key() == key) {
+        var known = cancelKeys.get(processId);
+        if (known != null && known.matches(key)) {
             sessions.cancel(processId);
         }
     }

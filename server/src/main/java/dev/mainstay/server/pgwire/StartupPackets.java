@@ -19,13 +19,20 @@ sealed interface StartupPackets {
 
     /// @param parameters by name, in the client's order; without those of the protocol itself
     /// @param isReplication whether the client asks for logical replication
-    record Open(String user, String database, Map<String, String> parameters, boolean isReplication)
+    /// @param takesLongKey whether the protocol, from 3.2 on, allows a cancel key of any length
+    record Open(
+            String user,
+            String database,
+            Map<String, String> parameters,
+            boolean isReplication,
+            boolean takesLongKey)
             implements StartupPackets {}
 
-    record Cancel(int processId, int key) implements StartupPackets {}
+    record Cancel(int processId, CancelKey key) implements StartupPackets {}
 
     int PACKET_MAX = 10_000;
-    int VERSION = 3 << 16;
+    int VERSION = 3 << 16 | 2;
+    String SUPPORTED = ": server supports 3.0 to 3.2";
     int CANCEL = 80_877_102;
     int SSL = 80_877_103;
     int GSSENC = 80_877_104;
@@ -52,7 +59,10 @@ sealed interface StartupPackets {
                     }
                 }
                 case CANCEL -> {
-                    return length == 12 ? new Cancel(in.getInt(), in.getInt()) : null;
+                    int keyBytes = length - 2 * Integer.BYTES;
+                    return keyBytes > 0 && keyBytes <= CancelKey.BYTES_MAX
+                            ? new Cancel(in.getInt(), new CancelKey(in.rest()))
+                            : null;
                 }
                 default -> {
                     return open(code, in, out);
@@ -72,7 +82,7 @@ sealed interface StartupPackets {
                             + (version >>> 16)
                             + "."
                             + (version & 0xFFFF)
-                            + ": server supports 3.0 to 3.0");
+                            + SUPPORTED);
         }
         var parameters = parameters(in);
         var unknown = new ArrayList<String>();
@@ -83,7 +93,7 @@ sealed interface StartupPackets {
             }
         }
         if (version > VERSION || !unknown.isEmpty()) {
-            negotiate(out, unknown);
+            negotiate(out, Math.min(version, VERSION), unknown);
         }
         var user = parameters.remove("user");
         if (user == null || user.isEmpty()) {
@@ -97,7 +107,8 @@ sealed interface StartupPackets {
                 user,
                 database == null || database.isEmpty() ? user : database,
                 parameters,
-                isReplication);
+                isReplication,
+                version >= VERSION);
     }
 
     /// Refuses a client of protocol 2, which expects an error as a single string.
@@ -107,7 +118,8 @@ sealed interface StartupPackets {
                         + (version >>> 16)
                         + "."
                         + (version & 0xFFFF)
-                        + ": server supports 3.0 to 3.0\n\0";
+                        + SUPPORTED
+                        + "\n\0";
         out.put(text.getBytes(StandardCharsets.US_ASCII)).flush();
         throw new ProtocolViolation("unsupported protocol");
     }
@@ -196,9 +208,10 @@ sealed interface StartupPackets {
         return words;
     }
 
-    /// Sends NegotiateProtocolVersion with the newest supported version and the unknown options.
-    private static void negotiate(MessageWriter out, List<String> unknown) throws IOException {
-        out.begin('v').putInt(VERSION).putInt(unknown.size());
+    /// Sends NegotiateProtocolVersion with the version that will be spoken and the unknown options.
+    private static void negotiate(MessageWriter out, int version, List<String> unknown)
+            throws IOException {
+        out.begin('v').putInt(version).putInt(unknown.size());
         for (var name : unknown) {
             out.put(name.getBytes(StandardCharsets.UTF_8)).put(0);
         }

@@ -88,6 +88,15 @@ final class TcpTransport implements Transport {
         }
     }
 
+    /// Returns whether the kernel has bytes that nobody has read. Never blocks. Any thread.
+    boolean isInputWaiting() {
+        try {
+            return in.available() > 0;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// Waits without a buffer until a read would not block, or for `millis` unless that is 0.
     void awaitInput(int millis) throws IOException {
         var one = new byte[1];

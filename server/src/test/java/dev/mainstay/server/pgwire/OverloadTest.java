@@ -72,6 +72,19 @@ class OverloadTest {
         assertThat(answer(admin, "table t")).isEqualTo("" + CROWD);
     }
 
+    @Test
+    void statements_thatWouldWaitForALock_areCancelledAtAnyMoment() throws Exception {
+        answer(admin, "create table t as select 0 as n");
+        answer(admin, "begin; update t set n = 1");
+        var crowd = startCrowd("update t set n = 2 where n in (" + "0, ".repeat(300) + "1)");
+
+        sessions.open().forEach(session -> session.cancel());
+
+        for (var one : crowd) {
+            assertThat(one.get()).isEqualTo("57014 canceling statement due to user request");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -67,7 +67,12 @@ class PgTlsTest {
         assertThatThrownBy(() -> connect(far, "disable", ""))
                 .hasMessageContaining("connections from other machines must be encrypted");
 
-        for (var how : new String[] {"sslNegotiation=direct", "channelBinding=require"}) {
+        for (var how :
+                new String[] {
+                    "sslNegotiation=direct",
+                    "channelBinding=require",
+                    "sslNegotiation=direct&channelBinding=require&protocolVersion=3.2"
+                }) {
             try (var connection = connect(far, "verify-full", "&" + how);
                     var statement = connection.createStatement();
                     var row = statement.executeQuery("select repeat('x', 100000)")) {

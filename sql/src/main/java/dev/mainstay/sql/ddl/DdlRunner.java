@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.txn.Transaction;
@@ -57,6 +58,8 @@ public final class DdlRunner {
         int mark = transaction.savepoints().mark();
         var failedRebuilds = new HashMap<Integer, String>();
         while (true) {
+            // A new snapshot makes the transaction forget a request to end its waits for locks.
+            Interrupts.check();
             var path = context.env().catalog();
             var before =
                     context.catalog()

@@ -6,11 +6,13 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.admission.Admission;
 import dev.mainstay.sql.session.admission.AdmissionControl;
 import dev.mainstay.sql.txn.SnapshotTooOld;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement must be cancelled, and why. Any thread requests a cancellation,
 /// and the session's thread acts on it. A request is ignored while the session waits for its
-/// client.
+/// client. It is kept if the client's message has arrived and only waits for a thread or a
+/// processor, which can take seconds on an overloaded node.
 ///
 /// A client's messages run in several steps: parsing, binding, and each statement. A cancel request
 /// that one step has not noticed, or that comes between two steps, ends the next step.
@@ -21,6 +23,8 @@ public final class Cancellation {
 
     /// Wakes the session's thread from a lock wait.
     private final Runnable wake;
+
+    private final BooleanSupplier hasUnreadInput;
 
     final Admission admission;
 
@@ -36,16 +40,30 @@ public final class Cancellation {
     /// Whether a user's request has ended no step yet. Volatile: any thread sets it under `this`.
     private volatile boolean isPending;
 
-    Cancellation(Runnable wake, AdmissionControl control) {
+    Cancellation(Runnable wake, BooleanSupplier hasUnreadInput, AdmissionControl control) {
+        this.hasUnreadInput = hasUnreadInput;
         this.wake = wake;
         this.admission = new Admission(control, this::checkInterrupts);
     }
 
-    void setBusy(boolean isNow) {
-        if (isBusy != isNow) {
+    /// Notes that the session has read a message.
+    void beginWork() {
+        if (!isBusy) {
             synchronized (this) {
-                isBusy = isNow;
-                isPending = false;
+                isBusy = true;
+            }
+        }
+    }
+
+    /// Notes that the session turns to its client, and forgets a request that has come too late.
+    ///
+    /// @param isReady whether the client gets ReadyForQuery. Otherwise the rest of its messages may
+    ///   have arrived, and the request is kept for them
+    void endWork(boolean isReady) {
+        if (isBusy) {
+            synchronized (this) {
+                isBusy = false;
+                isPending = isPending && !isReady && hasUnreadInput.getAsBoolean();
             }
         }
     }
@@ -61,6 +79,31 @@ public final class Cancellation {
         isWriting = false;
         begunNanos = System.nanoTime();
         isRunning = true;
+    }
+
+    /// Runs `wait` so that a request ends only the wait, also within a step that is running.
+    void runCancellable(Runnable wait) {
+        boolean isNested = isRunning;
+        if (!isNested) {
+            begin();
+        }
+        try {
+            wait.run();
+        } catch (SqlException e) {
+            forgetReason();
+            throw e;
+        } finally {
+            if (!isNested) {
+                end();
+            }
+        }
+    }
+
+    private synchronized void forgetReason() {
+        if (reason != null) {
+            Interrupts.lower();
+            reason = null;
+        }
     }
 
     /// Returns the time since the last statement began.
@@ -88,7 +131,7 @@ public final class Cancellation {
 
     void request(String why) {
         synchronized (this) {
-            isPending |= isBusy && why.equals(BY_USER);
+            isPending |= why.equals(BY_USER) && (isBusy || hasUnreadInput.getAsBoolean());
             if (!isRunning) {
                 return;
             }

@@ -85,24 +85,28 @@ public final class CommitWait {
     void await(SyncStandbyRule first) {
         long timeout = context.settings.number("ha.sync_wait_timeout");
         long begin = System.nanoTime();
-        var end = Deadline.in(Duration.ofMillis(timeout));
-        context.cancellation.begin();
         isWaiting = true;
         try {
-            @Nullable SyncStandbyRule wanted = first;
-            while (wanted != null && !isDone(wanted)) {
-                if (timeout != 0 && end.hasPassed()) {
-                    warn("canceling wait for synchronous replication due to ha.sync_wait_timeout");
-                    return;
-                }
-                wanted = copies(first.isApplied());
-            }
+            // The transaction has committed, so no cancel request may become an error.
+            context.cancellation.runCancellable(() -> poll(first, timeout));
         } catch (SqlException e) {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
             isWaiting = false;
-            context.cancellation.end();
+
             context.node.transactions().store().recordStandbyWait(System.nanoTime() - begin);
+        }
+    }
+
+    private void poll(SyncStandbyRule first, long timeout) {
+        var end = Deadline.in(Duration.ofMillis(timeout));
+        @Nullable SyncStandbyRule wanted = first;
+        while (wanted != null && !isDone(wanted)) {
+            if (timeout != 0 && end.hasPassed()) {
+                warn("canceling wait for synchronous replication due to ha.sync_wait_timeout");
+                return;
+            }
+            wanted = copies(first.isApplied());
         }
     }
 

@@ -247,12 +247,12 @@ public final class Session implements AutoCloseable {
 
     /// Keeps cancel requests from now until the session waits for its client again.
     public void beginMessage() {
-        context.cancellation.setBusy(true);
+        context.cancellation.beginWork();
     }
 
     /// Marks the session as waiting for its client.
     public void idle() {
-        context.cancellation.setBusy(false);
+        context.cancellation.endWork(true);
         context.admission.leave();
         context.isInImplicitBlock = false;
         context.isInMultiStatementQuery = false;
@@ -262,7 +262,7 @@ public final class Session implements AutoCloseable {
 
     /// Notes that the session's thread is about to wait for the client's next message.
     public void awaitClient() {
-        context.cancellation.setBusy(false);
+        context.cancellation.endWork(false);
         context.admission.leave();
         NodeHeap.OF_PROCESS.done();
     }

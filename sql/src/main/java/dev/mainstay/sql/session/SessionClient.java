@@ -64,6 +64,12 @@ public interface SessionClient {
     /// Terminates the connection, and ends any wait for the client. Called by any thread.
     void terminate();
 
+    /// Returns whether bytes of the client have arrived that the session's thread has not read.
+    /// Called by any thread; must not block.
+    default boolean hasUnreadInput() {
+        return false;
+    }
+
     /// Signals that notifications are queued for the session. Called by any thread; must not block.
     void notifyLater();
 

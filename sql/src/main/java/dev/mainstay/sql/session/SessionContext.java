@@ -137,7 +137,7 @@ public final class SessionContext {
         this.locks = new HeldAdvisoryLocks(this, sessionLocks);
         this.commits = new SessionCommits(node.transactions(), settings, sessionLocks);
         this.block = new TransactionBlock(this);
-        this.cancellation = new Cancellation(this::wake, node.admission());
+        this.cancellation = new Cancellation(this::wake, client::hasUnreadInput, node.admission());
         this.admission = cancellation.admission;
         this.catalog = new SessionCatalog(node.catalog());
         this.env = new SessionEnv(this);
@@ -210,6 +210,8 @@ public final class SessionContext {
         }
         node.swaps.await(this);
         env.begin(block.beginStatement(proof));
+        // The transaction has just forgotten any request to end its waits for locks.
+        cancellation.checkReason();
         isProvenSince = isInside || proof == ReadProof.FIRST;
         unproven = proof.isDeferred() ? statement : -1;
     }

@@ -101,6 +101,11 @@ public final class Sessions implements Backends, AutoCloseable {
         return node;
     }
 
+    /// Returns whether every member forwards a cancel request whose key has more than four bytes.
+    public boolean allowsLongCancelKeys() {
+        return transactions.store().allows(Feature.LONG_CANCEL_KEYS);
+    }
+
     /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions,
     /// and with 3D000 if the database does not exist.
     public Session open(Login login, SessionClient client) {
