@@ -43,6 +43,7 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.maintenance.AnalyzeTables;
 import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.maintenance.ReindexAndCluster;
+import dev.mainstay.sql.maintenance.VectorUpkeep;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.ParallelWorkers;
@@ -149,6 +150,11 @@ public final class SqlEngine implements Engine {
     /// Creates the automatic ANALYZE of the node that has these sessions.
     public AutoAnalyze autoAnalyze(Sessions sessions, CatalogStore catalogs) {
         return new AutoAnalyze(transactions, tables, sessions, catalogs);
+    }
+
+    /// Creates the upkeep of the node's vector indexes.
+    public VectorUpkeep vectorUpkeep(Sessions sessions) {
+        return new VectorUpkeep(transactions, tables.graphs, sessions);
     }
 
     /// See [CatalogRepair].

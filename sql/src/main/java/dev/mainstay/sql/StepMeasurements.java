@@ -49,6 +49,9 @@ final class StepMeasurements {
         if (actual.serialRanges > 0) {
             notes.put("Ranges Read Serially", Integer.toString(actual.serialRanges));
         }
+        if (actual.entriesCompared > 0) {
+            notes.put("Entries Compared", perLoop(actual.entriesCompared, actual));
+        }
         if (actual.removedByJoinFilter > 0) {
             notes.put("Rows Removed by Join Filter", perLoop(actual.removedByJoinFilter, actual));
         }

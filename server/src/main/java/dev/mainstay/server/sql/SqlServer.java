@@ -161,6 +161,7 @@ public final class SqlServer implements AutoCloseable {
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);
         var server = new SqlServer(gateway, asyncCommits, transactions, sessions, port, upkeep);
         upkeep.addJobs(jobs, eventLog, dependencies, identity);
+        upkeep.addVectorJob(jobs, engine.vectorUpkeep(sessions));
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);
         return server;

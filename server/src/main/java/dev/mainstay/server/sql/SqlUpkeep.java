@@ -24,6 +24,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.maintenance.IndexUpgrade;
+import dev.mainstay.sql.maintenance.VectorUpkeep;
 import dev.mainstay.sql.session.OpenSnapshots;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -114,6 +116,23 @@ final class SqlUpkeep implements AutoCloseable {
         jobs.onLeader("delete dropped data", withSql(this::deleteDroppedData));
         jobs.onLeader("repair catalog", this::repairCatalog).mayRunLong();
         jobs.onLeader("upgrade indexes", this::upgradeIndexes).mayRunLong();
+    }
+
+    /// Adds the job that gives vector indexes their graphs, in at most a quarter of the heap.
+    void addVectorJob(Jobs jobs, VectorUpkeep vectors) {
+        long heapBytes = Runtime.getRuntime().maxMemory() / 4;
+        var hasWork = new AtomicBoolean();
+        Runnable work = () -> hasWork.set(vectors.run(heapBytes, SqlUpkeep::warnOfNoGraph));
+        jobs.everywhere("build vector graphs", withSql(work))
+                .every(() -> Duration.ofMillis(hasWork.get() ? 10 : 1_000))
+                .mayRunLong();
+    }
+
+    private static void warnOfNoGraph(String index) {
+        LOG.warn(
+                "the graph of the vector index {} does not fit into memory, so each search reads"
+                        + " the whole index: raise memory.total",
+                index);
     }
 
     /// Returns a task that does nothing until all members read the format that has SQL.

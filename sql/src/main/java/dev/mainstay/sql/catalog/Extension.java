@@ -30,6 +30,11 @@ public record Extension(
         return key(oid);
     }
 
+    /// Returns the key that the store has while a database has an extension.
+    public static byte[] storedKey(int database, int oid) {
+        return CatalogKeys.stored(database, key(oid)).bytes();
+    }
+
     static Key key(int oid) {
         return CatalogKeys.object(CatalogPrefix.EXTENSION, toStored(oid));
     }

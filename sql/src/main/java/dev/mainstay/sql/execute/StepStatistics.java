@@ -14,6 +14,9 @@ public final class StepStatistics {
     public long removedByFilter;
     public long removedByJoinFilter;
 
+    /// The distances that a scan of a vector index has estimated.
+    public long entriesCompared;
+
     /// Bytes of temporary files.
     public long tempRead;
 

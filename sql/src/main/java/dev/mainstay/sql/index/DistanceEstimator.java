@@ -6,25 +6,29 @@ package dev.mainstay.sql.index;
 /// The bounds need not be distances, but they order the rows as the distances do.
 public abstract class DistanceEstimator {
 
-    /// The bounds for the token that was estimated last.
-    private double lower;
+    /// The estimate for the last entry, and its distance from each bound.
+    private double middle;
 
-    private double upper;
+    private double error;
 
-    /// Sets the bounds for the token that begins at `offset`.
-    public abstract void estimate(byte[] key, int offset);
+    /// Sets the bounds for the entry with this key.
+    public abstract void estimate(byte[] key);
+
+    final double middle() {
+        return middle;
+    }
 
     public final double lower() {
-        return lower;
+        return middle - error;
     }
 
     public final double upper() {
-        return upper;
+        return middle + error;
     }
 
     final void set(double estimate, double error) {
-        lower = estimate - error;
-        upper = estimate + error;
+        middle = estimate;
+        this.error = error;
     }
 
     /// Sets bounds with which the row is fetched, and displaces no other row.

@@ -1,10 +1,7 @@
 package dev.mainstay.sql.index;
 
-import dev.mainstay.sql.function.extension.VectorDistances;
 import dev.mainstay.sql.type.BitString;
 import dev.mainstay.sql.type.FloatVector;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -15,29 +12,17 @@ import java.util.function.ToDoubleFunction;
 /// four bits for each dimension. Part of the disk format.
 ///
 /// A token has the byte 1, a hash of the rest in two bytes, and the number of dimensions in four.
-/// The hash shuffles the entries, so that a search does not meet ever nearer rows. Then come the
-/// bits of a bit string, or else four floats and the codes:
-///
-/// - The floats are the least element, the step from code to code, the norm of the vector, and the
-///   norm of its rounding errors.
-/// - The low halves of the bytes have the codes of the first half of the elements, and the high
-///   halves have the others.
+/// The hash shuffles the entries, so that a scan does not meet ever nearer rows. Then come the
+/// [VectorCodes], or the bits of a bit string in whole words.
 public final class VectorTokenizer implements Tokenizer {
 
-    private static final int DIMENSIONS = 3;
-    private static final int LEAST = 7;
-    private static final int STEP = 11;
-    private static final int NORM = 15;
-    private static final int ERROR = 19;
-    private static final int CODES = 23;
-    private static final int BITS = 7;
-    private static final int CODE_MAX = 15;
+    /// In the key of an entry, the token follows the five bytes of the index's prefix and the
+    /// position of the column.
+    private static final int TOKEN = 6;
 
-    /// A query's elements become integers up to this size, whose products with codes sum in an int.
-    private static final int QUERY_MAX = 2047;
-
-    private static final VarHandle INT =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final int HEADER_BYTES = 7;
+    private static final int DIMENSIONS = TOKEN + 3;
+    private static final int CODES = TOKEN + HEADER_BYTES;
 
     private enum Metric {
         L2,
@@ -66,60 +51,54 @@ public final class VectorTokenizer implements Tokenizer {
 
     @Override
     public void tokens(Object value, Consumer<byte[]> to) {
-        var token =
-                value instanceof BitString bits
-                        ? begin(bits.length(), BITS + bits.bytes().length).put(bits.bytes())
-                        : quantize(prepare((FloatVector) value));
-        var bytes = new byte[token.capacity()];
-        token.get(0, bytes);
-        ByteBuffer.wrap(bytes).putShort(1, (short) Arrays.hashCode(bytes));
-        to.accept(bytes);
+        if (value instanceof BitString bits) {
+            to.accept(token(bits.length(), words(bits)));
+            return;
+        }
+        var elements = elements(value);
+        double norm = prepare(elements);
+        to.accept(token(elements.length, VectorCodes.encode(elements, norm, metric == Metric.L1)));
     }
 
-    private static ByteBuffer begin(int dimensions, int size) {
-        return ByteBuffer.allocate(size).put((byte) 1).putShort((short) 0).putInt(dimensions);
+    private static byte[] token(int dimensions, byte[] codes) {
+        return ByteBuffer.allocate(HEADER_BYTES + codes.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put((byte) 1)
+                .putShort((short) Arrays.hashCode(codes))
+                .putInt(dimensions)
+                .put(codes)
+                .array();
     }
 
-    /// Returns the elements to quantize. A rotation would change the L1 distance.
-    private double[] prepare(FloatVector vector) {
+    private static byte[] words(BitString bits) {
+        return Arrays.copyOf(bits.bytes(), Math.ceilDiv(bits.length(), Long.SIZE) * Long.BYTES);
+    }
+
+    private static double[] elements(Object value) {
+        var vector = (FloatVector) value;
         var elements = new double[vector.dimensions()];
         Arrays.setAll(elements, i -> vector.elements()[i]);
-        if (metric != Metric.L1) {
-            VectorRotation.apply(elements);
-        }
         return elements;
     }
 
-    private ByteBuffer quantize(double[] elements) {
-        double least = elements[0];
-        double most = least;
+    /// Makes the elements ready for rounding, and returns the norm that they had. Unit vectors are
+    /// ordered by the Euclidean distance as by the cosine. A rotation would change the L1 distance.
+    private double prepare(double[] elements) {
+        double squares = 0;
         for (double element : elements) {
-            least = Math.min(least, element);
-            most = Math.max(most, element);
+            squares += element * element;
         }
-        double step = (most - least) / CODE_MAX;
-        var codes = new byte[(elements.length + 1) / 2];
-        double errors = 0;
-        for (int i = 0; i < elements.length; i++) {
-            int code = step == 0 ? 0 : (int) ((elements[i] - least) / step + 0.5);
-            codes[i % codes.length] |= (byte) (i < codes.length ? code : code << 4);
-            double error = Math.abs(least + code * step - elements[i]);
-            errors += metric == Metric.L1 ? error : error * error;
+        double norm = Math.sqrt(squares);
+        if (!isModerate((float) norm)) {
+            // The codes of such a vector are not used, and a NaN in them could differ by processor.
+            Arrays.fill(elements, 0);
+        } else if (metric == Metric.COSINE && norm > 0) {
+            Arrays.setAll(elements, i -> elements[i] / norm);
         }
-        return begin(elements.length, CODES + codes.length)
-                .putFloat((float) least)
-                .putFloat((float) step)
-                .putFloat((float) norm(elements))
-                .putFloat((float) (metric == Metric.L1 ? errors : Math.sqrt(errors)))
-                .put(codes);
-    }
-
-    private static double norm(double[] elements) {
-        double sum = 0;
-        for (double element : elements) {
-            sum += element * element;
+        if (metric != Metric.L1) {
+            VectorRotation.apply(elements);
         }
-        return Math.sqrt(sum);
+        return norm;
     }
 
     /// Returns whether the distance functions neither overflow nor underflow for such a vector.
@@ -127,9 +106,64 @@ public final class VectorTokenizer implements Tokenizer {
         return norm == 0 || (norm > 1e-15 && norm < 1e15);
     }
 
+    private static int dimensions(byte[] key) {
+        return VectorCodes.intAt(key, DIMENSIONS);
+    }
+
     @Override
     public TokenQuery query(String operator, Object operand, ToDoubleFunction<String> settings) {
         throw new AssertionError("a class for vectors has no search operator: " + operator);
+    }
+
+    /// Returns whether [#distance] works for an entry.
+    boolean hasDistances(byte[] key) {
+        if (metric == Metric.HAMMING || metric == Metric.JACCARD) {
+            return true;
+        }
+        double norm = VectorCodes.norm(key, CODES);
+        return isModerate(norm) && (norm > 0 || metric != Metric.COSINE);
+    }
+
+    /// Returns a number that orders pairs of entries about as their distances do.
+    double distance(byte[] a, byte[] b) {
+        int dimensions = dimensions(a);
+        if (dimensions != dimensions(b)) {
+            return Float.MAX_VALUE;
+        }
+        return switch (metric) {
+            case L2, COSINE ->
+                    VectorCodes.squares(a, CODES)
+                            + VectorCodes.squares(b, CODES)
+                            - 2 * VectorCodes.product(a, CODES, b, CODES, dimensions);
+            case INNER_PRODUCT -> -VectorCodes.product(a, CODES, b, CODES, dimensions);
+            case L1 -> {
+                double sum = 0;
+                for (int i = 0; i < dimensions; i++) {
+                    sum +=
+                            Math.abs(
+                                    VectorCodes.element(a, CODES, i)
+                                            - VectorCodes.element(b, CODES, i));
+                }
+                yield sum;
+            }
+            case HAMMING, JACCARD -> bitDistance(a, b, CODES);
+        };
+    }
+
+    /// Returns the exact distance between an entry and the bits at an offset of another array.
+    private double bitDistance(byte[] key, byte[] other, int offset) {
+        int different = 0;
+        int common = 0;
+        for (int i = 0; i * Byte.SIZE < dimensions(key); i += Long.BYTES) {
+            long a = VectorCodes.word(key, CODES + i);
+            long b = VectorCodes.word(other, offset + i);
+            different += Long.bitCount(a ^ b);
+            common += Long.bitCount(a & b);
+        }
+        if (metric == Metric.HAMMING) {
+            return different;
+        }
+        return common == 0 ? 1 : 1 - common / (double) (common + different);
     }
 
     /// Returns the estimator for a query vector.
@@ -139,43 +173,28 @@ public final class VectorTokenizer implements Tokenizer {
         if (query instanceof BitString bits) {
             return new OfBits(bits);
         }
-        var elements = prepare((FloatVector) query);
+        var elements = elements(query);
         return metric == Metric.L1 ? new OfL1(elements) : new OfProducts(elements, deviations);
-    }
-
-    private static int intAt(byte[] key, int offset) {
-        return (int) INT.get(key, offset);
-    }
-
-    private static double floatAt(byte[] key, int offset) {
-        return Float.intBitsToFloat(intAt(key, offset));
     }
 
     /// The distances of bit strings, which are exact.
     private final class OfBits extends DistanceEstimator {
 
-        private final BitString query;
+        private final int length;
+        private final byte[] words;
 
         OfBits(BitString query) {
-            this.query = query;
+            length = query.length();
+            words = words(query);
         }
 
         @Override
-        public void estimate(byte[] key, int offset) {
-            if (intAt(key, offset + DIMENSIONS) != query.length()) {
+        public void estimate(byte[] key) {
+            if (dimensions(key) == length) {
+                set(bitDistance(key, words, 0), 0);
+            } else {
                 setUnknown();
-                return;
             }
-            int from = offset + BITS;
-            var row =
-                    new BitString(
-                            query.length(),
-                            Arrays.copyOfRange(key, from, from + query.bytes().length));
-            set(
-                    metric == Metric.HAMMING
-                            ? VectorDistances.hamming(row, query)
-                            : VectorDistances.jaccard(row, query),
-                    0);
         }
     }
 
@@ -189,89 +208,72 @@ public final class VectorTokenizer implements Tokenizer {
         }
 
         @Override
-        public void estimate(byte[] key, int offset) {
-            double norm = floatAt(key, offset + NORM);
-            if (intAt(key, offset + DIMENSIONS) != query.length || !isModerate(norm)) {
+        public void estimate(byte[] key) {
+            double norm = VectorCodes.norm(key, CODES);
+            if (dimensions(key) != query.length || !isModerate(norm)) {
                 setUnknown();
                 return;
             }
-            double least = floatAt(key, offset + LEAST);
-            double step = floatAt(key, offset + STEP);
-            int half = (query.length + 1) / 2;
-            int codes = offset + CODES;
             double sum = 0;
             for (int i = 0; i < query.length; i++) {
-                int code = (i < half ? key[codes + i] : key[codes + i - half] >> 4) & CODE_MAX;
-                sum += Math.abs(least + code * step - query[i]);
+                sum += Math.abs(VectorCodes.element(key, CODES, i) - query[i]);
             }
-            set(sum, floatAt(key, offset + ERROR) + 1e-4 * (sum + norm));
+            set(sum, VectorCodes.error(key, CODES) + 1e-4 * (sum + norm));
         }
     }
 
     /// The distances that follow from the inner product. After the rotation, the rounding errors
-    /// have no preferred direction, so their product with the query is about normally distributed.
+    /// have no preferred direction, so their product with any vector is about normally distributed.
     private final class OfProducts extends DistanceEstimator {
 
         private final int dimensions;
-        private final double queryNorm;
+        private final boolean isKnown;
+        private final double querySquares;
         private final double margin;
 
-        /// The query in multiples of `unit`, in the two halves that the codes have.
-        private final int[] low;
+        /// The rounded query, and its rounded rounding errors. Their sum has about eight bits.
+        private final byte[] coarse;
 
-        private final int[] high;
-        private final double unit;
-        private final long sum;
+        private final byte[] fine;
 
         OfProducts(double[] query, double deviations) {
             dimensions = query.length;
-            queryNorm = norm(query);
-            margin = deviations * queryNorm / Math.sqrt(dimensions);
-            unit = Arrays.stream(query).map(Math::abs).max().orElseThrow() / QUERY_MAX;
-            var rounded = Arrays.stream(query).mapToInt(x -> (int) Math.round(x / unit)).toArray();
-            int half = (dimensions + 1) / 2;
-            low = Arrays.copyOf(rounded, half);
-            high = Arrays.copyOfRange(rounded, half, 2 * half);
-            sum = Arrays.stream(rounded).sum();
+            double norm = prepare(query);
+            isKnown = isModerate((float) norm) && (norm > 0 || metric != Metric.COSINE);
+            querySquares = metric == Metric.COSINE ? 1 : norm * norm;
+            margin = deviations / Math.sqrt(dimensions);
+            coarse = VectorCodes.encode(query, norm, false);
+            fine = VectorCodes.encode(query, norm, false);
         }
 
         @Override
-        public void estimate(byte[] key, int offset) {
-            double norm = floatAt(key, offset + NORM);
-            if (intAt(key, offset + DIMENSIONS) != dimensions
-                    || !isModerate(norm)
-                    || !isModerate(queryNorm)) {
+        public void estimate(byte[] key) {
+            double norm = VectorCodes.norm(key, CODES);
+            if (dimensions(key) != dimensions || !isModerate(norm) || !isKnown) {
                 setUnknown();
                 return;
             }
-            double product =
-                    unit
-                            * (floatAt(key, offset + LEAST) * sum
-                                    + floatAt(key, offset + STEP) * dot(key, offset + CODES));
-            double norms = norm * queryNorm;
-            // The second term covers the rounding of the query.
-            double error =
-                    margin * floatAt(key, offset + ERROR) + 1e-3 * norms / Math.sqrt(dimensions);
-            if (metric == Metric.L2) {
-                double squares = norm * norm + queryNorm * queryNorm;
-                set(squares - 2 * product, 2 * error + 1e-6 * squares);
-            } else if (metric == Metric.INNER_PRODUCT) {
-                set(-product, error);
-            } else if (norms == 0) {
+            if (norm == 0 && metric == Metric.COSINE) {
                 // The distance is NaN, which sorts after all numbers.
                 set(Double.POSITIVE_INFINITY, 0);
-            } else {
-                set(-product / norms, error / norms);
+                return;
             }
-        }
-
-        private int dot(byte[] key, int from) {
-            int product = 0;
-            for (int i = 0; i < low.length; i++) {
-                int codes = key[from + i];
-                product += (codes & CODE_MAX) * low[i] + (codes >> 4 & CODE_MAX) * high[i];
+            double product =
+                    VectorCodes.product(key, CODES, coarse, 0, dimensions)
+                            + VectorCodes.product(key, CODES, fine, 0, dimensions);
+            double squares = VectorCodes.squares(key, CODES);
+            double rowError = VectorCodes.error(key, CODES) * VectorCodes.error(key, CODES);
+            double queryError = VectorCodes.error(fine, 0) * VectorCodes.error(fine, 0) * squares;
+            if (metric == Metric.INNER_PRODUCT) {
+                double error = margin * Math.sqrt(rowError * querySquares + queryError);
+                set(-product, error + 1e-6 * Math.sqrt(squares * querySquares));
+                return;
             }
-            return product;
+            // Only the difference of the two vectors meets the row's rounding errors, so the bounds
+            // are narrowest for the nearest rows.
+            double rounded = squares + querySquares - 2 * product;
+            double error = 2 * margin * Math.sqrt(rowError * Math.abs(rounded) + queryError);
+            set(rounded - rowError, error + 1e-6 * (squares + querySquares));
         }
     }
 }

@@ -6,8 +6,8 @@
 /// - Operator classes: [OperatorClass], [Tokenizer], [ScalarTokenizer], [ArrayTokenizer],
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
 ///   [HstoreTokenizer], [LtreeTokenizer].
-/// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation],
-///   [DistanceEstimator].
+/// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation], [VectorCodes],
+///   [DistanceEstimator], [VectorGraph].
 /// - Exclusion constraints: [ExclusionLocks].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

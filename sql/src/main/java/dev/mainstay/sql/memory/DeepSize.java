@@ -36,6 +36,9 @@ public final class DeepSize {
     /// would cost about as much as its size.
     private static final int REMEMBERED_BYTES_MIN = 256;
 
+    /// An object that belongs to the node, and so counts for none of those who refer to it.
+    public interface Shared {}
+
     private record Shape(int bytes, List<Field> references) {}
 
     private static final ClassValue<Shape> SHAPES =
@@ -99,7 +102,7 @@ public final class DeepSize {
     }
 
     private void meet(@Nullable Object object) {
-        if (object == null || object instanceof Enum || isSpent()) {
+        if (object == null || object instanceof Enum || object instanceof Shared || isSpent()) {
             return;
         }
         long flat = flatBytes(object);

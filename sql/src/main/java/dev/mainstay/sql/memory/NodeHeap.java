@@ -7,7 +7,11 @@ import dev.mainstay.statemachine.storage.RowCache;
 import dev.mainstay.support.Deadline;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -83,6 +87,17 @@ public final class NodeHeap {
 
     private final Object shortageLock = new Object();
 
+    /// Data that the node can derive again, and gives up before a session gets an error.
+    public interface Releasable {
+        long heldBytes();
+
+        /// Must not wait for any other thread.
+        void release();
+    }
+
+    private final Set<Releasable> releasables =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     /// @param allocated the thread's count of allocated bytes at the time of the reservation
     private record Reservation(long bytes, long nanos, long allocated) {}
 
@@ -100,6 +115,11 @@ public final class NodeHeap {
         var user = new HeapUser(this, owner);
         users.add(user);
         return user;
+    }
+
+    /// Registers data for as long as something else refers to it.
+    public void addReleasable(Releasable data) {
+        releasables.add(data);
     }
 
     long max() {
@@ -268,7 +288,16 @@ public final class NodeHeap {
 
     private void collect(long bytes) {
         long begin = System.nanoTime();
-        collector.accept(max - max / RESERVE - max / GAIN - bytes);
+        long usedMax = max - max / RESERVE - max / GAIN - bytes;
+        collector.accept(usedMax);
+        for (var data : List.copyOf(releasables)) {
+            // Deriving the data again is costly, so a request that would fail anyway leaves it.
+            long excess = used.getAsLong() - usedMax;
+            if (excess > 0 && excess <= data.heldBytes()) {
+                data.release();
+                collector.accept(usedMax);
+            }
+        }
         long took = System.nanoTime() - begin;
         long pause = Math.clamp(PAUSE_MAX_NANOS, took, PAUSE * took);
         nextCollection = Deadline.in(Duration.ofNanos(pause));

@@ -21,6 +21,11 @@ final class NearestPaths {
     /// A token is so many times smaller than its vector.
     private static final double COMPRESSION = 8;
 
+    /// About so many entries are compared by a search of the graph, and for each fetched row.
+    private static final double ENTRIES_MIN = 2_000;
+
+    private static final double ENTRIES_PER_FETCH = 25;
+
     /// The first sort key of a query, of which only `count` rows are needed.
     record Wanted(Expr.OperatorCall distance, Expr count) {
 
@@ -84,8 +89,10 @@ final class NearestPaths {
         double rows = Math.min(table.rows, count * (1 + Math.log1p(table.rows / count)));
         double fetched = table.unfilteredRows * rows / table.rows;
         int width = Costs.width(table.columns);
+        double entries =
+                Math.min(table.unfilteredRows, Math.max(ENTRIES_MIN, fetched * ENTRIES_PER_FETCH));
         double total =
-                table.unfilteredRows * (Costs.INDEX_TUPLE + width / COMPRESSION / Costs.PAGE_BYTES)
+                entries * (Costs.INDEX_TUPLE + width / COMPRESSION / Costs.PAGE_BYTES)
                         + fetched
                                 * (IndexPaths.FETCH
                                         + Costs.of(BaseTable.expressions(table.filters)));

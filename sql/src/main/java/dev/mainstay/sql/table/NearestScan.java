@@ -7,10 +7,10 @@ import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.index.DistanceEstimator;
 import dev.mainstay.sql.index.OperatorClass;
+import dev.mainstay.sql.index.VectorGraph;
 import dev.mainstay.sql.index.VectorTokenizer;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.txn.KeyCursor;
@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// Returns the rows that may be among the nearest to a vector, in no order. The sort above the scan
 /// computes their distances.
 ///
-/// The scan reads all entries of an `hnsw` or `ivfflat` index. It skips a row only if enough rows
-/// that have passed the filter are nearer, so a filter never makes the result too short.
+/// The scan takes entries from the index's [VectorGraph] and from the transaction's own writes. If
+/// the node has no graph for the snapshot, the scan reads all stored entries. It skips a row only
+/// if enough rows that have passed the filter are nearer, so a filter never makes the result too
+/// short.
 final class NearestScan implements Rows {
 
     /// A larger LIMIT skips no row, so that the bounds take little memory.
@@ -32,6 +34,13 @@ final class NearestScan implements Rows {
     /// The default of `ivfflat.probes` is as thorough as that of `hnsw.ef_search`.
     private static final int EFFORT_PER_PROBE = 40;
 
+    /// The graph compares about so many entries for each candidate that it yields.
+    private static final int ENTRIES_PER_CANDIDATE = 10;
+
+    /// The bounds of about so many rows overlap with those of each wanted row.
+    private static final int CANDIDATES_PER_ROW = 3;
+
+    private final VectorGraphs graphs;
     private final Plan.IndexScan plan;
     private final ScanSource source;
     private final Execution execution;
@@ -53,6 +62,9 @@ final class NearestScan implements Rows {
     /// Null while all distances are NULL, because of the query or of the entries that are read.
     private @Nullable DistanceEstimator estimator;
 
+    /// Null if `entries` has all entries, or the search has ended.
+    private VectorGraph.@Nullable Search search;
+
     private @Nullable KeyCursor entries;
     private boolean isAtNulls;
 
@@ -63,7 +75,9 @@ final class NearestScan implements Rows {
             Plan.IndexScan plan,
             ScanSource source,
             Execution execution,
-            TableCounts.Counts counts) {
+            TableCounts.Counts counts,
+            VectorGraphs graphs) {
+        this.graphs = graphs;
         this.plan = plan;
         this.source = source;
         this.execution = execution;
@@ -80,25 +94,52 @@ final class NearestScan implements Rows {
         if (entries == null) {
             begin();
         }
+        var near = nextOfGraph();
+        if (near != null) {
+            return near;
+        }
         for (var entry = nextEntry(); entry != null; entry = nextEntry()) {
             execution.checkCancelled();
             var key = entry.key();
             if (estimator != null) {
-                // The token follows the position of its column.
-                estimator.estimate(key, TableLayout.PREFIX_BYTES + 1);
+                countCompared(1);
+                estimator.estimate(key);
                 if (estimator.lower() > cutoff) {
                     continue;
                 }
             }
-            var row = fetch(IndexKeys.rowKey(rowStorage, key, entry.value(), entry.valueOffset()));
+            var row = fetch(key, entry.value(), entry.valueOffset());
             if (row != null) {
-                if (estimator != null) {
-                    narrow(estimator.upper());
-                }
                 return row;
             }
         }
         return null;
+    }
+
+    private @Nullable Object @Nullable [] nextOfGraph() {
+        if (search == null) {
+            return null;
+        }
+        for (var key = search.next(cutoff); key != null; key = search.next(cutoff)) {
+            execution.checkCancelled();
+            // The graph also has entries that the snapshot lacks. Own writes follow in `entries`.
+            var entry = source.get(key);
+            if (entry != null && entry.revision() != 0) {
+                var row = fetch(key, entry.value(), entry.offset());
+                if (row != null) {
+                    return row;
+                }
+            }
+        }
+        countCompared(search.compared());
+        search = null;
+        return null;
+    }
+
+    private void countCompared(long compared) {
+        if (actual != null) {
+            actual.entriesCompared += compared;
+        }
     }
 
     private void begin() {
@@ -116,24 +157,49 @@ final class NearestScan implements Rows {
         nearest.clear();
         cutoff = Double.POSITIVE_INFINITY;
         isAtNulls = false;
-        entries = scan(1);
+        var range = IndexGraph.range(plan.index().storage(), false);
+        var from = range.from().bytes();
+        var snapshot = source.snapshot(from);
+        var found = snapshot == null ? null : graphs.find(plan.index().storage(), snapshot);
+        if (snapshot == null || found == null || estimator == null || count > COUNT_MAX) {
+            entries = scan(false);
+            return;
+        }
+        search = found.graph().search(estimator, snapshot.position().revision(), breadth(found));
+        entries = source.transaction().scanBuffered(from, IndexKeys.endOfPrefix(from));
     }
 
     /// Returns the width of the bounds: 1.24 by default, and 2.3 for the greatest `ef_search`.
     private double deviations(IndexMethod method) {
-        var settings = TokenScan.settings(execution);
         double effort =
                 method == IndexMethod.HNSW
-                        ? settings.applyAsDouble("hnsw.ef_search")
-                        : settings.applyAsDouble("ivfflat.probes") * EFFORT_PER_PROBE;
+                        ? setting("hnsw.ef_search")
+                        : setting("ivfflat.probes") * EFFORT_PER_PROBE;
         return Math.log1p(effort) / 3;
     }
 
-    /// Opens the entries whose token begins with a byte: 1 for vectors, 0 for NULL.
-    private KeyCursor scan(int firstByte) {
-        var prefix = TableLayout.begin(new KeyBuilder(), plan.index().storage());
-        var from = prefix.int1(0).int1(firstByte).toByteArray();
-        return source.scan(from, IndexKeys.endOfPrefix(from), false);
+    /// Returns how many candidates to ask the graph for. A search of an `ivfflat` index compares
+    /// about as many entries as the probed lists would have.
+    private long breadth(VectorGraphs.Found found) {
+        double effort =
+                found.lists() == 0
+                        ? setting("hnsw.ef_search")
+                        : Math.max(
+                                EFFORT_PER_PROBE,
+                                setting("ivfflat.probes")
+                                        * found.graph().count()
+                                        / found.lists()
+                                        / ENTRIES_PER_CANDIDATE);
+        return (long) effort + CANDIDATES_PER_ROW * count;
+    }
+
+    private double setting(String name) {
+        return TokenScan.settings(execution).applyAsDouble(name);
+    }
+
+    private KeyCursor scan(boolean isOfNulls) {
+        var range = IndexGraph.range(plan.index().storage(), isOfNulls);
+        return source.scan(range.from().bytes(), range.span().to(), false);
     }
 
     /// Moves to the next entry. The rows without a vector follow only if the others are too few.
@@ -149,16 +215,20 @@ final class NearestScan implements Rows {
         entries = null;
         isAtNulls = true;
         estimator = null;
-        entries = scan(0);
+        entries = scan(true);
         return nextEntry();
     }
 
-    /// Returns null unless the row passes the filter.
-    private @Nullable Object @Nullable [] fetch(byte[] key) {
+    /// Returns the row of the entry that was estimated last, or null unless it passes the filter.
+    private @Nullable Object @Nullable [] fetch(byte[] entry, byte[] value, int offset) {
+        var key = IndexKeys.rowKey(rowStorage, entry, value, offset);
         var stored = source.get(key);
         read++;
         @Nullable Object @Nullable [] row = stored == null ? null : shape.of(key, stored);
         if (row != null && filter.isTrue(row, Evaluator.NO_ROW)) {
+            if (estimator != null) {
+                narrow(estimator.upper());
+            }
             return shape.complete(row);
         }
         if (actual != null) {
@@ -194,6 +264,7 @@ final class NearestScan implements Rows {
     public void close() {
         counts.add(TableActivity.Kind.FETCHED, read);
         read = 0;
+        search = null;
         if (entries != null) {
             entries.close();
             entries = null;

@@ -11,6 +11,7 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The keys in some ranges that were written or deleted between two states of the store, found in
@@ -80,9 +81,11 @@ final class RangeChanges implements AutoCloseable {
                 Interrupts.check();
                 for (var one : wanted) {
                     if (part.revision() != one.ignored) {
-                        note(part.touched(), one.range);
+                        part.touched().stream()
+                                .filter(change -> one.range.contains(change.key()))
+                                .forEach(this::note);
                         if (part.hasIntents()) {
-                            noteIntents(history, part.revision(), one.range);
+                            visitIntents(history, part.revision(), one.range, this::note);
                         }
                     }
                 }
@@ -91,26 +94,33 @@ final class RangeChanges implements AutoCloseable {
         return room >= 0;
     }
 
-    private void noteIntents(History history, long revision, KeyRange range) {
-        for (var from = range.from(); room >= 0 && range.contains(from); ) {
+    /// Passes on the changes that a large transaction's intents made in a range, until `goesOn`
+    /// returns false.
+    static void visitIntents(
+            History history,
+            long revision,
+            KeyRange range,
+            Predicate<ChangeRows.KeyChange> goesOn) {
+        for (var from = range.from(); range.contains(from); ) {
             Interrupts.check();
             var changes = history.intentChanges(revision, from);
+            for (var change : changes) {
+                if (range.contains(change.key()) && !goesOn.test(change)) {
+                    return;
+                }
+            }
             if (changes.isEmpty()) {
                 return;
             }
-            note(changes, range);
             from = changes.getLast().key().successor();
         }
     }
 
-    private void note(List<ChangeRows.KeyChange> changes, KeyRange range) {
-        for (var change : changes) {
-            if (range.contains(change.key())) {
-                keys.put(change.key().bytes(), 0, NOTHING);
-                room--;
-                count++;
-            }
-        }
+    /// Returns whether there is room for more changes.
+    private boolean note(ChangeRows.KeyChange change) {
+        keys.put(change.key().bytes(), 0, NOTHING);
+        count++;
+        return --room >= 0;
     }
 
     /// Returns the number of changes, which is at least that of the keys.

@@ -16,6 +16,7 @@ import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.ReadView;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -158,6 +159,14 @@ final class ScanSource {
         return range == null
                 ? past.scan(from, to, isDescending)
                 : past.scan(range.from().bytes(), range.span().to(), isDescending);
+    }
+
+    /// Returns the state whose keys, with the transaction's buffered writes, are those that the
+    /// scan sees in a range; null if it sees others.
+    @Nullable ReadView snapshot(byte[] from) {
+        return past != null || showsOnlyOwnRows || transaction().privateRanges().contains(from)
+                ? null
+                : transaction().snapshots().view();
     }
 
     LargeValue.Chunks chunks() {

@@ -46,10 +46,12 @@ public final class StoredTables implements TableAccess {
     private final RowNumbers numbers;
 
     final ModifiedRowCounts modified;
+    public final VectorGraphs graphs;
 
     public StoredTables(TransactionManager transactions) {
         numbers = new RowNumbers(transactions);
         modified = new ModifiedRowCounts(transactions.store());
+        graphs = new VectorGraphs(transactions.store());
     }
 
     @Override
@@ -76,7 +78,7 @@ public final class StoredTables implements TableAccess {
         var counts = numbers.counts(execution.transaction(), plan.index().oid());
         counts.add(Kind.SCANS);
         if (plan.isNearestSearch()) {
-            return new NearestScan(plan, source, execution, counts);
+            return new NearestScan(plan, source, execution, counts, graphs);
         }
         if (!plan.index().isBtree()) {
             return new TokenScan(plan, source, execution, counts);

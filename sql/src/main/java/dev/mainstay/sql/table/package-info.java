@@ -10,7 +10,7 @@
 ///   [LastWrite], [EntryProjection], [RowBitmap], [TidScan].
 /// - Scans beside DDL that is newer than the snapshot: [FixedSnapshotScans], [OwnRewrites].
 /// - Parallel scans: [KeyRangeSplitter], [CommittedTables].
-/// - `hnsw` and `ivfflat`: [NearestScan].
+/// - `hnsw` and `ivfflat`: [NearestScan], [VectorGraphs], [IndexGraph].
 /// - GIN, GiST, hash and BRIN: [TokenScan], [FoundRows], [ExclusionCheck].
 /// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
 /// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them

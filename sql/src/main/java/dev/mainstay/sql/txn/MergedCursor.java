@@ -15,6 +15,27 @@ final class MergedCursor implements KeyCursor {
 
     private static final byte[] NOTHING = {};
 
+    static final ByteCursor NO_ROWS =
+            new ByteCursor() {
+                @Override
+                public boolean next() {
+                    return false;
+                }
+
+                @Override
+                public byte[] key() {
+                    return NOTHING;
+                }
+
+                @Override
+                public byte[] value() {
+                    return NOTHING;
+                }
+
+                @Override
+                public void close() {}
+            };
+
     private final ByteCursor stored;
     private final SpillCursor own;
     private final LongPredicate isVisible;

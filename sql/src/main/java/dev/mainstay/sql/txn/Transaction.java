@@ -277,6 +277,18 @@ public final class Transaction {
                 .onHiding(key -> reusedKeys.checkOwnWrite(key, now.view()));
     }
 
+    /// Like an ascending [#scan], but returns only own writes. For a caller that knows the
+    /// snapshot's keys in the range, which must not be private.
+    public KeyCursor scanBuffered(byte[] from, byte[] to) {
+        var now = snapshots.current();
+        if (recordsReads()) {
+            readSet.addScanned(KeyRange.copyOf(from, to), now.view().position());
+        }
+        predecessors.beforeRead(from);
+        return new MergedCursor(
+                MergedCursor.NO_ROWS, buffer, now.command(), from, to, false, false);
+    }
+
     /// Like [#scan], but over the newest committed state and all own writes.
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
         privateRanges.settle(from);

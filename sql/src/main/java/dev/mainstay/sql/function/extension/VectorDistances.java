@@ -94,7 +94,7 @@ public final class VectorDistances {
     }
 
     /// Returns the number of bits that differ.
-    public static double hamming(BitString a, BitString b) {
+    private static double hamming(BitString a, BitString b) {
         if (a.length() != b.length()) {
             throw FloatVector.invalid("different bit lengths " + a.length() + " and " + b.length());
         }
@@ -102,7 +102,7 @@ public final class VectorDistances {
     }
 
     /// Returns the share of the bits that differ among those that are set in either string.
-    public static double jaccard(BitString a, BitString b) {
+    private static double jaccard(BitString a, BitString b) {
         double different = hamming(a, b);
         long common = 0;
         for (int i = 0; i < a.bytes().length; i++) {
