@@ -126,6 +126,9 @@ public enum Feature {
     /// lacks; or a stored setting is `ha.postgres_version`.
     NEWER_SQL(4, "SQL of PostgreSQL 16 or later in a stored definition"),
 
+    /// Temporal keys, constraints that are NOT ENFORCED, and the exclusion constraints and NOT
+    /// VALID foreign keys of partitioned tables.
+    NEWER_CONSTRAINTS(4, "a constraint of PostgreSQL 17 or later"),
     /// Statistics objects, and what ANALYZE computes for them.
     EXTENDED_STATISTICS(4, "CREATE STATISTICS"),
 

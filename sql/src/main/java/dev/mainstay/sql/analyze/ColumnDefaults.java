@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -241,8 +242,17 @@ final class ColumnDefaults {
 
     /// Returns the default of the column or of its domain, or null.
     static @Nullable Expr of(AnalysisState analysis, Relation relation, Column column) {
+        int sequence =
+                column.defaultText() == null
+                        ? InheritanceTree.identitySequence(
+                                analysis.catalog, relation, column.name())
+                        : 0;
+        if (sequence != 0) {
+            return new Expr.NextValue(sequence, column.type());
+        }
         if (column.identity() != IdentityKind.NONE) {
-            return new Expr.NextValue(sequence(analysis, relation, column), column.type());
+            throw SqlErrors.undefinedObject(
+                    "no owned sequence found for column \"" + column.name() + "\"");
         }
         return analyze(analysis, column, column.isGenerated() ? null : column.defaultText());
     }
@@ -260,19 +270,5 @@ final class ColumnDefaults {
         }
         return StoredExpressionAnalyzer.expression(
                 analysis, null, text, ExpressionKind.DEFAULT, column.type(), column.typmod());
-    }
-
-    private static int sequence(AnalysisState analysis, Relation relation, Column column) {
-        for (var other : analysis.catalog.relationsMentioning(relation.oid())) {
-            var sequence = other.sequence();
-            if (sequence != null
-                    && sequence.isIdentity()
-                    && sequence.ownerTable() == relation.oid()
-                    && sequence.ownerColumn() == column.number()) {
-                return other.oid();
-            }
-        }
-        throw SqlErrors.undefinedObject(
-                "no owned sequence found for column \"" + column.name() + "\"");
     }
 }

@@ -262,7 +262,7 @@ final class InsertAnalyzer {
             var view = table.view();
             if (place.attribute() == 0 && view != null) {
                 throw UpdatableViews.notWritable(
-                        Query.Command.INSERT, view.relation(), place.name());
+                        view.statement(Query.Command.INSERT), view.relation(), place.name());
             }
             var column = table.column(place.attribute());
             var nothing = new Expr.Const(column.type(), column.typmod(), null, 0);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.MergeMatch;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.Command;
@@ -34,7 +35,12 @@ final class MergeAnalyzer {
         CteAnalyzer.analyze(scope, with);
         checkReachable(merge.mergeWhenClauses());
         query.command = Command.MERGE;
-        var table = TargetTables.open(scope, merge.relation());
+        var writes =
+                merge.mergeWhenClauses().stream()
+                        .map(when -> command(when.commandType()))
+                        .filter(command -> command != Command.SELECT)
+                        .toList();
+        var table = TargetTables.open(scope, merge.relation(), writes);
         FromAnalyzer.analyze(scope, List.of(merge.sourceRelation()));
         var source = List.copyOf(scope.namespace);
         checkNames(source, table.item());
@@ -49,12 +55,23 @@ final class MergeAnalyzer {
                 keepsTargets
                         ? (keepsSources ? JoinKind.FULL : JoinKind.RIGHT)
                         : (keepsSources ? JoinKind.LEFT : JoinKind.INNER);
-        var witness = keepsTargets && !scope.analysis.keepsWrites() ? addWitness(scope) : null;
-        var target = new FromItem.Entry(table.entry());
-        query.from.set(0, new FromItem.Join(kind, query.from.getFirst(), target, condition, 0));
+        boolean isRun = !scope.analysis.keepsWrites();
+        var sources = Side.of(scope, query.from.getFirst(), isRun && keepsTargets, "*SOURCE*");
+        // The rows of a table have keys, which tell whether there is a target row.
+        boolean hasNoKeys = table.relation().kind() == RelationKind.VIEW;
+        var targets =
+                Side.of(
+                        scope,
+                        new FromItem.Entry(table.entry()),
+                        isRun && hasNoKeys && keepsSources,
+                        "*TARGET*");
+        query.from.set(
+                0,
+                new FromItem.Join(
+                        kind, sources.item, targets.item, ifShown(scope, table, condition), 0));
         for (var when : clauses) {
             show(scope, source, table.item(), when.match());
-            query.mergeActions.add(action(scope, table, when, witness));
+            query.mergeActions.add(action(scope, table, when, sources, targets));
         }
         query.command = Command.MERGE;
         query.targets = new ArrayList<>();
@@ -63,19 +80,54 @@ final class MergeAnalyzer {
         return query;
     }
 
-    /// Joins the source with `(SELECT true)`, and returns that column. It is null exactly in the
-    /// rows that have no source row.
-    private static Expr addWitness(QueryScope scope) {
-        var one = new Query();
-        one.targets.add(
-                new Target(new Expr.Const(Oids.BOOL, -1, true, 0), "*FOUND*", 0, false, 0, 0, 0));
-        int entry = scope.add(one.asSubquery("*SOURCE*"), 0).entry();
-        var from = scope.query.from;
-        from.set(
-                0,
-                new FromItem.Join(
-                        JoinKind.INNER, from.getFirst(), new FromItem.Entry(entry), null, 0));
-        return new Expr.Var(entry, 1, Oids.BOOL, -1, 0, 0);
+    /// The source or the target in the join.
+    ///
+    /// @param witness a column that is null exactly where the side has no row; null if none is
+    ///   needed
+    private record Side(FromItem item, @Nullable Expr witness) {
+
+        /// Gets the witness by a join with `(SELECT true)`.
+        static Side of(QueryScope scope, FromItem item, boolean needsWitness, String alias) {
+            if (!needsWitness) {
+                return new Side(item, null);
+            }
+            var one = new Query();
+            one.targets.add(
+                    new Target(
+                            new Expr.Const(Oids.BOOL, -1, true, 0), "*FOUND*", 0, false, 0, 0, 0));
+            int entry = scope.add(one.asSubquery(alias), 0).entry();
+            return new Side(
+                    new FromItem.Join(JoinKind.INNER, item, new FromItem.Entry(entry), null, 0),
+                    new Expr.Var(entry, 1, Oids.BOOL, -1, 0, 0));
+        }
+
+        /// Restricts a condition to the rows of the join in which this side has a row, or has none.
+        @Nullable Expr restrict(@Nullable Expr condition, boolean hasRow) {
+            if (witness == null) {
+                return condition;
+            }
+            var test = new Expr.NullTest(witness, hasRow, false, 0);
+            return condition == null
+                    ? test
+                    : new Expr.Bool(Expr.BoolKind.AND, List.of(test, condition), 0);
+        }
+    }
+
+    /// Restricts a condition to the target rows that an updatable view shows. A hidden row then
+    /// matches no source row, and no WHEN clause applies to it.
+    private static @Nullable Expr ifShown(
+            QueryScope scope, TargetTables.WriteTarget table, @Nullable Expr condition) {
+        var view = table.view();
+        if (view == null || view.conditions().isEmpty()) {
+            return condition;
+        }
+        // Each use needs its own copy, because planning changes subqueries in place.
+        var shown =
+                UpdatableViews.open(scope.analysis, view.relation(), Command.MERGE, table.entry())
+                        .conditions();
+        var all =
+                condition == null ? shown : UpdatableViews.and(shown, view.isBarrier(), condition);
+        return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 
     /// Lets names refer only to the sides of the join that have a row.
@@ -109,24 +161,25 @@ final class MergeAnalyzer {
         }
     }
 
-    /// @param witness the column that tells whether there is a source row; null if there always is
     private static Query.MergeAction action(
             QueryScope scope,
             TargetTables.WriteTarget table,
             MergeWhenClause when,
-            @Nullable Expr witness) {
+            Side sources,
+            Side targets) {
         var condition =
                 when.condition() == null
                         ? null
                         : ExpressionAnalyzer.condition(
                                 scope, when.condition(), ExpressionKind.MERGE_WHEN, "WHEN");
-        if (witness != null) {
-            var side = new Expr.NullTest(witness, when.match().hasSource(), false, 0);
-            condition =
-                    condition == null
-                            ? side
-                            : new Expr.Bool(Expr.BoolKind.AND, List.of(side, condition), 0);
+        var match = when.match();
+        if (!match.hasSource()) {
+            condition = ifShown(scope, table, condition);
         }
+        if (match.hasTarget()) {
+            condition = sources.restrict(condition, match.hasSource());
+        }
+        condition = targets.restrict(condition, match.hasTarget());
         return new Query.MergeAction(
                 when.match(), command(when.commandType()), condition, targets(scope, table, when));
     }

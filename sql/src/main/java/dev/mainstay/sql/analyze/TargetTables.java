@@ -43,23 +43,38 @@ final class TargetTables {
             List<Expr> columns,
             List<Expr> conditions,
             boolean isBarrier,
-            List<UpdatableViews.ViewDefault> defaults) {}
+            List<UpdatableViews.ViewDefault> defaults,
+            boolean isMerged) {
+
+        /// Returns the statement that an INSERT or an UPDATE of the view belongs to.
+        Query.Command statement(Query.Command write) {
+            return isMerged ? Query.Command.MERGE : write;
+        }
+    }
 
     private TargetTables() {}
 
     static WriteTarget open(QueryScope scope, RangeVar name) {
+        return open(scope, name, List.of(scope.query.command));
+    }
+
+    /// @param writes the statement's command, or the commands of the WHEN clauses of MERGE that
+    ///   write
+    static WriteTarget open(QueryScope scope, RangeVar name, List<Query.Command> writes) {
         var relation = RelationLookup.get(scope.analysis, name);
-        if (scope.query.command == Query.Command.MERGE && !relation.kind().isTable()) {
+        if (scope.query.command == Query.Command.MERGE
+                && !relation.kind().isTable()
+                && relation.kind() != RelationKind.VIEW) {
             throw notForMerge(relation);
         }
         if (relation.kind() == RelationKind.VIEW
-                && (scope.analysis.keepsWrites() || hasTrigger(relation, scope.query.command))) {
+                && (scope.analysis.keepsWrites() || hasTriggers(relation, writes))) {
             var view = RangeTable.view(scope, relation, name.alias());
             scope.query.resultEntry = view.entry();
             return new WriteTarget(relation, view.entry(), view, null);
         }
         if (relation.kind() == RelationKind.VIEW && relation.namespace() != PG_CATALOG) {
-            return openView(scope, relation, name);
+            return openView(scope, relation, name, writes);
         }
         if (scope.query.command != Query.Command.UPDATE
                 || relation.namespace() != PG_CATALOG
@@ -69,6 +84,11 @@ final class TargetTables {
         var item = RangeTable.table(scope, relation, !name.inh(), name.alias(), true);
         scope.query.resultEntry = item.entry();
         return new WriteTarget(relation, item.entry(), item, null);
+    }
+
+    /// Returns true if the view has an INSTEAD OF trigger for each of the commands.
+    static boolean hasTriggers(Relation view, List<Query.Command> writes) {
+        return writes.stream().allMatch(command -> hasTrigger(view, command));
     }
 
     /// Returns true if the view has an INSTEAD OF trigger for the command.
@@ -89,7 +109,6 @@ final class TargetTables {
     private static SqlException notForMerge(Relation relation) {
         var kind =
                 switch (relation.kind()) {
-                    case VIEW -> "views";
                     case MATERIALIZED_VIEW -> "materialized views";
                     case SEQUENCE -> "sequences";
                     default -> "this kind of relation";
@@ -99,9 +118,10 @@ final class TargetTables {
                 .withDetail("This operation is not supported for " + kind + ".");
     }
 
-    private static WriteTarget openView(QueryScope scope, Relation view, RangeVar name) {
+    private static WriteTarget openView(
+            QueryScope scope, Relation view, RangeVar name, List<Query.Command> writes) {
         int entry = scope.query.range.size() + 1;
-        var opened = UpdatableViews.open(scope.analysis, view, scope.query.command, entry);
+        var opened = UpdatableViews.open(scope.analysis, view, scope.query.command, writes, entry);
         RangeTable.table(scope, opened.base(), opened.isOnly(), null, true);
         scope.query.resultEntry = entry;
         scope.query.writtenView = view.oid();
@@ -122,7 +142,8 @@ final class TargetTables {
                         opened.columns(),
                         opened.conditions(),
                         opened.isBarrier(),
-                        opened.defaults());
+                        opened.defaults(),
+                        scope.query.command == Query.Command.MERGE);
         return new WriteTarget(opened.base(), entry, item, seen);
     }
 

@@ -67,7 +67,12 @@ final class UpdatableViews {
     private final AnalysisState analysis;
     private final Query.Command command;
 
-    private UpdatableViews(AnalysisState analysis, Query.Command command) {
+    /// The command itself, or those of the WHEN clauses of MERGE that write.
+    private final List<Query.Command> writes;
+
+    private UpdatableViews(
+            AnalysisState analysis, Query.Command command, List<Query.Command> writes) {
+        this.writes = writes;
         this.analysis = analysis;
         this.command = command;
     }
@@ -75,7 +80,16 @@ final class UpdatableViews {
     /// @param entry the index that the table has or will have in the range table
     static ResolvedView open(
             AnalysisState analysis, Relation view, Query.Command command, int entry) {
-        return new UpdatableViews(analysis, command).open(view, entry, false);
+        return open(analysis, view, command, List.of(command), entry);
+    }
+
+    static ResolvedView open(
+            AnalysisState analysis,
+            Relation view,
+            Query.Command command,
+            List<Query.Command> writes,
+            int entry) {
+        return new UpdatableViews(analysis, command, writes).open(view, entry, false);
     }
 
     /// Returns the numbers of the view's columns that UPDATE can set, or null if the view is not
@@ -101,17 +115,14 @@ final class UpdatableViews {
         var option = view.options().get("check_option");
         boolean isCascaded = isChecked || "cascaded".equalsIgnoreCase(option);
         var query = definition(view);
-        var obstacle = whyNotUpdatable(query);
-        if (obstacle != null) {
-            throw notUpdatable(view, obstacle);
-        }
+        checkUpdatable(view, query);
         int source = ((FromItem.Entry) query.from.getFirst()).entry();
         var below =
                 switch (query.range.get(source - 1)) {
                     case RangeEntry.Table table -> base(table, entry);
                     case RangeEntry.Subquery inner
                             when inner.view() != 0
-                                    && TargetTables.hasTrigger(relation(inner.view()), command) ->
+                                    && TargetTables.hasTriggers(relation(inner.view()), writes) ->
                             throw overTrigger(view);
                     case RangeEntry.Subquery inner when inner.view() != 0 ->
                             open(relation(inner.view()), entry, isCascaded);
@@ -157,6 +168,27 @@ final class UpdatableViews {
                 inner,
                 checks,
                 defaults);
+    }
+
+    private void checkUpdatable(Relation view, Query query) {
+        var obstacle = whyNotUpdatable(query);
+        if (obstacle != null) {
+            throw notUpdatable(view, obstacle);
+        }
+        if (command == Query.Command.MERGE
+                && writes.stream().anyMatch(write -> TargetTables.hasTrigger(view, write))) {
+            throw partlyTriggered(view);
+        }
+    }
+
+    private static SqlException partlyTriggered(Relation view) {
+        return SqlErrors.notSupported("cannot merge into view \"" + view.name() + "\"")
+                .withDetail(
+                        "MERGE is not supported for views with INSTEAD OF triggers for some actions"
+                                + " but not all.")
+                .withHint(
+                        "To enable merging into the view, either provide a full set of INSTEAD OF"
+                                + " triggers or drop the existing INSTEAD OF triggers.");
     }
 
     private static SqlException overTrigger(Relation view) {
@@ -293,15 +325,20 @@ final class UpdatableViews {
     }
 
     private SqlException notUpdatable(Relation view, String obstacle) {
-        var name = command.name();
+        var write =
+                writes.stream()
+                        .filter(one -> !TargetTables.hasTrigger(view, one))
+                        .findFirst()
+                        .orElse(command);
+        var name = write.name();
         var verb =
-                switch (command) {
+                switch (write) {
                     case INSERT -> "insert into";
                     case DELETE -> "delete from";
                     default -> "update";
                 };
         var doing =
-                switch (command) {
+                switch (write) {
                     case INSERT -> "inserting into";
                     case DELETE -> "deleting from";
                     default -> "updating";
@@ -309,8 +346,11 @@ final class UpdatableViews {
         return SqlErrors.wrongState("cannot " + verb + " view \"" + view.name() + "\"")
                 .withDetail(obstacle + " are not automatically updatable.")
                 .withHint(
-                        "To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule."
-                                .formatted(doing, name, name));
+                        command == Query.Command.MERGE
+                                ? "To enable %s the view using MERGE, provide an INSTEAD OF %s trigger."
+                                        .formatted(doing, name)
+                                : "To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule."
+                                        .formatted(doing, name, name));
     }
 
     /// Returns the error 0A000 for a write to a computed column of a view.
@@ -318,9 +358,11 @@ final class UpdatableViews {
         return SqlErrors.notSupported(
                         "cannot %s column \"%s\" of view \"%s\""
                                 .formatted(
-                                        command == Query.Command.INSERT
-                                                ? "insert into"
-                                                : command.name().toLowerCase(Locale.ROOT),
+                                        command.name().toLowerCase(Locale.ROOT)
+                                                + (command == Query.Command.INSERT
+                                                                || command == Query.Command.MERGE
+                                                        ? " into"
+                                                        : ""),
                                         column,
                                         view.name()))
                 .withDetail(

@@ -80,7 +80,7 @@ final class UpdateAnalyzer {
                     && stored.attribute() > 0) {
                 return stored.attribute();
             }
-            throw UpdatableViews.notWritable(command, shown, name);
+            throw UpdatableViews.notWritable(view.statement(command), shown, name);
         }
         if (ColumnLookup.isSystemColumn(name)) {
             throw SqlErrors.notSupported("cannot assign to system column \"" + name + "\"")

@@ -54,7 +54,12 @@ public sealed interface AlterTableCmd {
 
     record AddConstraint(Constraint def) implements AlterTableCmd {}
 
-    record AlterConstraint(String name, TableElement.Attributes attributes)
+    /// ALTER CONSTRAINT. The flags say which of the attributes it sets.
+    record AlterConstraint(
+            String name,
+            TableElement.Attributes attributes,
+            boolean setsDeferral,
+            boolean setsEnforcement)
             implements AlterTableCmd {}
 
     record ValidateConstraint(String name) implements AlterTableCmd {}

@@ -48,6 +48,7 @@ public sealed interface TableElement {
     /// @param keys the columns of UNIQUE, PRIMARY KEY or NOT NULL; empty in a column constraint
     /// @param options the storage parameters, or the options of an identity column's sequence
     /// @param indexname the index of USING INDEX
+    /// @param withoutOverlaps whether the last of the `keys` is WITHOUT OVERLAPS
     /// @param fk set for FOREIGN
     @Copyable
     record Constraint(
@@ -64,6 +65,7 @@ public sealed interface TableElement {
             @Nullable String accessMethod,
             @Nullable Expression whereClause,
             boolean nullsNotDistinct,
+            boolean withoutOverlaps,
             @Nullable ForeignKey fk,
             Attributes attributes,
             int location)
@@ -73,8 +75,24 @@ public sealed interface TableElement {
     ///
     /// @param skipValidation NOT VALID
     record Attributes(
-            boolean deferrable, boolean initdeferred, boolean isNoInherit, boolean skipValidation) {
+            boolean deferrable,
+            boolean initdeferred,
+            boolean isNoInherit,
+            boolean skipValidation,
+            boolean isEnforced) {
         public static final Attributes NONE = new Attributes(false, false, false, false);
+
+        public Attributes(
+                boolean deferrable,
+                boolean initdeferred,
+                boolean isNoInherit,
+                boolean skipValidation) {
+            this(deferrable, initdeferred, isNoInherit, skipValidation, true);
+        }
+
+        public Attributes enforced(boolean isWanted) {
+            return new Attributes(deferrable, initdeferred, isNoInherit, skipValidation, isWanted);
+        }
     }
 
     /// An item of `EXCLUDE (element WITH operator)`.
@@ -92,7 +110,9 @@ public sealed interface TableElement {
             ForeignKeyMatch matchtype,
             ForeignKeyAction updAction,
             ForeignKeyAction delAction,
-            List<String> delSetCols) {}
+            List<String> delSetCols,
+            boolean fkWithPeriod,
+            boolean pkWithPeriod) {}
 
     enum LikeOption {
         COMMENTS,

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param index the index that enforces it; for a foreign key, the referenced table's unique index
 /// @param expression the condition of a CHECK, as SQL
 /// @param foreign the details of a foreign key, else null
+/// @param isEnforced false for NOT ENFORCED. Such a constraint is never validated
 @Copyable
 public record Constraint(
         int oid,
@@ -24,7 +25,8 @@ public record Constraint(
         boolean isDeferrable,
         boolean isDeferred,
         boolean isValidated,
-        boolean isNoInherit)
+        boolean isNoInherit,
+        boolean isEnforced)
         implements ConstraintBuilder.With {
 
     public Constraint {
@@ -33,10 +35,23 @@ public record Constraint(
 
     /// Returns a new, validated constraint without columns, which children do not inherit.
     public static Constraint of(int oid, String name, ConstraintKind kind) {
-        return new Constraint(oid, name, kind, List.of(), 0, null, null, false, false, true, true);
+        return new Constraint(
+                oid, name, kind, List.of(), 0, null, null, false, false, true, true, true);
+    }
+
+    /// Returns the constraint as enforced or not. One that is not enforced is not valid either.
+    public Constraint enforced(boolean isWanted) {
+        return withIsEnforced(isWanted).withIsValidated(isWanted && isValidated);
+    }
+
+    /// Returns whether this is a foreign key with PERIOD.
+    public boolean hasPeriod() {
+        return foreign != null && foreign.hasPeriod();
     }
 
     /// The table and columns that a foreign key refers to, and its actions.
+    ///
+    /// @param hasPeriod whether the last column is a PERIOD, which the parents together must cover
     @Copyable
     public record ForeignKey(
             int table,
@@ -44,6 +59,7 @@ public record Constraint(
             ForeignKeyAction onUpdate,
             ForeignKeyAction onDelete,
             ForeignKeyMatch match,
-            List<Integer> setColumns)
+            List<Integer> setColumns,
+            boolean hasPeriod)
             implements ConstraintForeignKeyBuilder.With {}
 }

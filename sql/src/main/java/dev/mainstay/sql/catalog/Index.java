@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// @param hasRecords whether the index records the entries that it made for each row
 /// @param storedFrom see [#storedColumns]: the position of the first one among the parts and then
 ///   the included columns, from 1; 0 if the entries store none
+/// @param isTemporal whether it enforces a key whose last column is WITHOUT OVERLAPS. That is an
+///   exclusion constraint, so `isUnique` is false, and a primary index holds no rows
 @Copyable
 public record Index(
         int oid,
@@ -41,7 +43,8 @@ public record Index(
         List<Map<String, String>> classOptions,
         List<Integer> exclusionOperators,
         boolean hasRecords,
-        int storedFrom)
+        int storedFrom,
+        boolean isTemporal)
         implements IndexBuilder.With {
 
     public Index {
@@ -55,7 +58,7 @@ public record Index(
     public static Index of(int oid) {
         return new Index(
                 oid, "", oid, List.of(), List.of(), false, false, true, null, true, true, "btree",
-                Map.of(), false, List.of(), List.of(), false, 0);
+                Map.of(), false, List.of(), List.of(), false, 0, false);
     }
 
     /// Returns whether the index has one entry for each row, in the order of its columns. Every
@@ -109,7 +112,20 @@ public record Index(
 
     /// Returns whether the table's rows are stored under this index's keys.
     public boolean holdsRows() {
-        return isPrimary && !isDeferrable;
+        return isPrimary && !isDeferrable && !isTemporal;
+    }
+
+    /// Returns the last word of a name that is generated for the index.
+    public String constraintLabel(boolean hasConstraint) {
+        if (isPrimary) {
+            return "pkey";
+        }
+        return isExclusion() ? "excl" : hasConstraint ? "key" : "idx";
+    }
+
+    /// Returns whether SQL calls the index unique, so that its columns can identify a row.
+    public boolean isKey() {
+        return isUnique || isTemporal;
     }
 
     /// Returns whether keys are unique at all times, even within a statement.
@@ -166,6 +182,7 @@ public record Index(
                 List.of(),
                 List.of(),
                 false,
-                0);
+                0,
+                false);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -128,6 +129,29 @@ public final class InheritanceTree {
     /// Returns whether a constraint is a check that children must have too.
     public static boolean isInheritable(Constraint constraint) {
         return constraint.kind() == ConstraintKind.CHECK && !constraint.isNoInherit();
+    }
+
+    /// Returns the sequence of an identity column, which a partition shares with its ancestors; or
+    /// 0.
+    public static int identitySequence(CatalogView catalog, Relation table, String name) {
+        var column = table.column(name);
+        if (column == null) {
+            return 0;
+        }
+        if (column.identity() == IdentityKind.NONE) {
+            var parent = partitionedParent(catalog, table);
+            return parent == null ? 0 : identitySequence(catalog, parent, name);
+        }
+        for (var other : catalog.relationsMentioning(table.oid())) {
+            var sequence = other.sequence();
+            if (sequence != null
+                    && sequence.isIdentity()
+                    && sequence.ownerTable() == table.oid()
+                    && sequence.ownerColumn() == column.number()) {
+                return other.oid();
+            }
+        }
+        return 0;
     }
 
     /// Returns whether a table has a check of this name that its children must have too.

@@ -43,7 +43,11 @@ final class RelationCodec {
 
     static void write(CatalogFieldWriter to, Relation relation) {
         var identity = relation.replicaIdentity();
-        to.number(relation.oid())
+        to.uses(
+                        Feature.NEWER_CONSTRAINTS,
+                        relation.isPartitioned()
+                                && relation.indexes().stream().anyMatch(Index::isExclusion))
+                .number(relation.oid())
                 .number(relation.namespace())
                 .text(relation.name())
                 .letter(relation.kind().letter())
@@ -238,7 +242,9 @@ final class RelationCodec {
                 .since(Feature.ENTRY_RECORDS)
                 .flag(index.hasRecords())
                 .since(Feature.INCLUDED_VALUES)
-                .number(index.storedFrom());
+                .number(index.storedFrom())
+                .since(Feature.NEWER_CONSTRAINTS)
+                .flag(index.isTemporal());
     }
 
     private static Index index(CatalogFieldReader from) {
@@ -260,7 +266,8 @@ final class RelationCodec {
                 from.list(CatalogFieldReader::texts),
                 from.numbers(),
                 from.flag(),
-                from.number());
+                from.number(),
+                from.flag());
     }
 
     private static boolean isTextSearchKey(int type) {
@@ -313,7 +320,9 @@ final class RelationCodec {
                 .flag(constraint.isDeferrable())
                 .flag(constraint.isDeferred())
                 .flag(constraint.isValidated())
-                .flag(constraint.isNoInherit());
+                .flag(constraint.isNoInherit())
+                .since(Feature.NEWER_CONSTRAINTS)
+                .flag(!constraint.isEnforced());
     }
 
     private static Constraint constraint(CatalogFieldReader from) {
@@ -328,7 +337,8 @@ final class RelationCodec {
                 from.flag(),
                 from.flag(),
                 from.flag(),
-                from.flag());
+                from.flag(),
+                !from.flag());
     }
 
     private static void foreign(CatalogFieldWriter to, ForeignKey foreign) {
@@ -337,7 +347,9 @@ final class RelationCodec {
                 .letter(foreign.onUpdate().letter())
                 .letter(foreign.onDelete().letter())
                 .letter(foreign.match().letter())
-                .numbers(foreign.setColumns());
+                .numbers(foreign.setColumns())
+                .since(Feature.NEWER_CONSTRAINTS)
+                .flag(foreign.hasPeriod());
     }
 
     private static ForeignKey foreign(CatalogFieldReader from) {
@@ -347,7 +359,8 @@ final class RelationCodec {
                 ForeignKeyAction.of(from.letter()),
                 ForeignKeyAction.of(from.letter()),
                 ForeignKeyMatch.of(from.letter()),
-                from.numbers());
+                from.numbers(),
+                from.flag());
     }
 
     private static void sequence(CatalogFieldWriter to, Sequence sequence) {

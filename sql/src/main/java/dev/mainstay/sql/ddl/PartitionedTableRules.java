@@ -6,7 +6,7 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.ConstraintKind;
 
 /// The indexes and constraints that a partitioned table cannot have.
@@ -18,10 +18,7 @@ public final class PartitionedTableRules {
     /// by itself.
     static void checkParts(Relation table) {
         for (var index : table.indexes()) {
-            if (index.isExclusion()) {
-                throw noExclusion();
-            }
-            if (index.isUnique()) {
+            if (index.isUnique() || index.isExclusion()) {
                 requireNonNull(table.inheritance().key())
                         .parts()
                         .forEach(part -> checkCovered(table, index, part));
@@ -38,7 +35,7 @@ public final class PartitionedTableRules {
     }
 
     private static void checkCovered(Relation table, Index index, Part part) {
-        var kind = index.isPrimary() ? "PRIMARY KEY" : "UNIQUE";
+        var kind = index.isPrimary() ? "PRIMARY KEY" : index.isKey() ? "UNIQUE" : "EXCLUDE";
         if (part.column() == 0) {
             throw SqlErrors.notSupported(
                             "unsupported %s constraint with partition key definition"
@@ -61,10 +58,25 @@ public final class PartitionedTableRules {
                                             table.name(),
                                             table.column(part.column()).name()));
         }
+        if (index.isExclusion()) {
+            checkEquality(table, index, part);
+        }
     }
 
-    public static SqlException noExclusion() {
-        return SqlErrors.notSupported(
-                "exclusion constraints are not supported on partitioned tables");
+    /// Refuses an exclusion constraint under which rows of different partitions could conflict.
+    private static void checkEquality(Relation table, Index index, Part part) {
+        var operator = "";
+        for (int i = 0; i < index.parts().size(); i++) {
+            var own = index.parts().get(i);
+            if (own.column() == part.column() && own.collation() == part.collation()) {
+                operator = BuiltInOperators.get(index.exclusionOperators().get(i)).name();
+                if (operator.equals("=")) {
+                    return;
+                }
+            }
+        }
+        throw SqlErrors.notSupported(
+                "cannot match partition key to index on column \"%s\" using non-equal operator \"%s\""
+                        .formatted(table.column(part.column()).name(), operator));
     }
 }

@@ -229,7 +229,9 @@ final class ModifyText {
         condition(" ON ", 2, join.condition());
         boolean hasBySource =
                 query.mergeActions.stream().anyMatch(action -> !action.match().hasSource());
-        if (hasBySource || !query.returning.isEmpty()) {
+        if (hasBySource
+                || !query.returning.isEmpty()
+                || query.range.get(query.resultEntry - 1) instanceof RangeEntry.Subquery) {
             out.requireNewerSql();
         }
         for (var action : query.mergeActions) {

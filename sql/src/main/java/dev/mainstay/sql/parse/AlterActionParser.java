@@ -8,7 +8,6 @@ import dev.mainstay.sql.ast.AlterTableCmd.AddConstraint;
 import dev.mainstay.sql.ast.AlterTableCmd.AddIdentity;
 import dev.mainstay.sql.ast.AlterTableCmd.AddInherit;
 import dev.mainstay.sql.ast.AlterTableCmd.AlterColumnType;
-import dev.mainstay.sql.ast.AlterTableCmd.AlterConstraint;
 import dev.mainstay.sql.ast.AlterTableCmd.ChangeOwner;
 import dev.mainstay.sql.ast.AlterTableCmd.ClusterOn;
 import dev.mainstay.sql.ast.AlterTableCmd.ColumnDefault;
@@ -140,7 +139,7 @@ final class AlterActionParser {
         t.skip();
         if (t.accept(CONSTRAINT)) {
             var name = NameParser.column(t);
-            return new AlterConstraint(name, ConstraintParser.altered(t));
+            return ConstraintParser.altered(t, name);
         }
         t.accept(COLUMN);
         if (t.is(ICONST)) {

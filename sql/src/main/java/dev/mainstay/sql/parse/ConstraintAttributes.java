@@ -3,20 +3,53 @@ package dev.mainstay.sql.parse;
 import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.TableElement.Attributes;
+import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import java.util.List;
 
-/// Parses DEFERRABLE and INITIALLY after a column constraint. Each constraint gets its own
-/// instance, which detects repeated clauses.
+/// Parses DEFERRABLE, INITIALLY and ENFORCED after a column constraint. Each constraint gets its
+/// own instance, which detects repeated clauses.
 final class ConstraintAttributes {
 
     private boolean isDeferrabilitySet;
     private boolean isTimeSet;
+    private boolean isEnforcementSet;
+
+    /// Returns whether ENFORCED or NOT ENFORCED follows. ENFORCED is no keyword here.
+    static boolean isEnforcement(Tokens t) {
+        return JsonClauseParser.isWord(t, t.is(NOT) ? 1 : 0, "enforced");
+    }
+
+    /// Consumes ENFORCED or NOT ENFORCED, and returns true for the former.
+    static boolean enforcement(Tokens t) {
+        var isNot = t.accept(NOT);
+        t.skip();
+        return !isNot;
+    }
+
+    private void readEnforcement(Tokens t, List<Constraint> constraints) {
+        var location = t.location();
+        var isEnforced = enforcement(t);
+        var last = constraints.isEmpty() ? null : constraints.removeLast();
+        if (last == null || (last.contype() != ConstrType.CHECK && last.fk() == null)) {
+            throw Tokens.error(
+                    "misplaced " + (isEnforced ? "" : "NOT ") + "ENFORCED clause", location);
+        }
+        if (isEnforcementSet) {
+            throw Tokens.error("multiple ENFORCED/NOT ENFORCED clauses not allowed", location);
+        }
+        isEnforcementSet = true;
+        constraints.add(last.withAttributes(last.attributes().enforced(isEnforced)));
+    }
 
     /// Parses one attribute into the last of `constraints`. Returns false if no attribute follows.
     boolean read(Tokens t, List<Constraint> constraints) {
         var location = t.location();
+        if (isEnforcement(t)) {
+            readEnforcement(t, constraints);
+            return true;
+        }
         if (t.is(DEFERRABLE) || t.is(NOT, DEFERRABLE)) {
             var isNot = t.accept(NOT);
             t.skip();
@@ -76,7 +109,13 @@ final class ConstraintAttributes {
 
     private static void set(
             List<Constraint> constraints, boolean isDeferrable, boolean isDeferred) {
-        var attributes = new Attributes(isDeferrable, isDeferred, false, false);
+        var attributes =
+                new Attributes(
+                        isDeferrable,
+                        isDeferred,
+                        false,
+                        false,
+                        constraints.getLast().attributes().isEnforced());
         constraints.add(constraints.removeLast().withAttributes(attributes));
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.parse;
 
 import static dev.mainstay.sql.parse.Token.*;
 
+import dev.mainstay.sql.ast.AlterTableCmd.AlterConstraint;
 import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression;
@@ -12,13 +13,18 @@ import dev.mainstay.sql.ast.TableElement.Exclusion;
 import dev.mainstay.sql.kind.IdentityKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses constraints of columns, tables and domains.
 final class ConstraintParser {
 
     /// Which attributes a kind of constraint can have.
-    private record Allowed(String kind, boolean deferrable, boolean notValid, boolean noInherit) {}
+    private record Allowed(String kind, boolean deferrable, boolean notValid, boolean noInherit) {
+        boolean enforcement() {
+            return kind.equals("CHECK") || kind.equals("FOREIGN KEY");
+        }
+    }
 
     private static final Allowed OF_CHECK = new Allowed("CHECK", false, true, true);
     private static final Allowed OF_NOT_NULL = new Allowed("NOT NULL", false, true, true);
@@ -27,7 +33,7 @@ final class ConstraintParser {
     private static final Allowed OF_EXCLUDE = new Allowed("EXCLUDE", true, false, false);
     private static final Allowed OF_FOREIGN = new Allowed("FOREIGN KEY", true, true, false);
     private static final Allowed OF_TRIGGER = new Allowed("TRIGGER", true, false, false);
-    private static final Allowed OF_ALTER = new Allowed("FOREIGN KEY", true, false, false);
+    private static final Allowed OF_ALTER = new Allowed("FOREIGN KEY", true, true, false);
 
     private ConstraintParser() {}
 
@@ -65,7 +71,7 @@ final class ConstraintParser {
             case EXCLUDE -> exclusion(t, name, location);
             case FOREIGN -> {
                 t.expect(KEY);
-                var columns = NameParser.inParentheses(t);
+                var columns = ForeignKeyParser.columns(t);
                 t.expect(REFERENCES);
                 yield foreign(t, name, columns, location).withAttributes(attributes(t, OF_FOREIGN));
             }
@@ -109,6 +115,7 @@ final class ConstraintParser {
                 null,
                 null,
                 false,
+                false,
                 null,
                 Attributes.NONE,
                 location);
@@ -150,13 +157,18 @@ final class ConstraintParser {
                     null,
                     null,
                     false,
+                    false,
                     null,
                     attributes(t, allowed),
                     location);
         }
         var isNotDistinct = type == ConstrType.UNIQUE && nullsNotDistinct(t);
-        var columns = NameParser.inParentheses(t);
-        return index(t, type, name, columns, List.of(), null, isNotDistinct, allowed, location);
+        t.expect(LPAREN);
+        var columns = NameParser.list(t);
+        var isTemporal = t.accept(WITHOUT, OVERLAPS);
+        t.expect(RPAREN);
+        return index(t, type, name, columns, List.of(), null, isNotDistinct, allowed, location)
+                .withWithoutOverlaps(isTemporal);
     }
 
     /// Parses the clauses that all constraints with an index share, starting at INCLUDE.
@@ -200,6 +212,7 @@ final class ConstraintParser {
                 method,
                 where,
                 isNotDistinct,
+                false,
                 null,
                 allowed == null ? Attributes.NONE : attributes(t, allowed),
                 location);
@@ -233,7 +246,7 @@ final class ConstraintParser {
     }
 
     private static Constraint foreign(
-            Tokens t, @Nullable String name, List<String> columns, int location) {
+            Tokens t, @Nullable String name, ForeignKeyParser.Columns columns, int location) {
         return new Constraint(
                 ConstrType.FOREIGN,
                 name,
@@ -248,14 +261,25 @@ final class ConstraintParser {
                 null,
                 null,
                 false,
+                false,
                 ForeignKeyParser.read(t, columns),
                 Attributes.NONE,
                 location);
     }
 
     /// Parses the attributes of ALTER CONSTRAINT.
-    static Attributes altered(Tokens t) {
-        return attributes(t, OF_ALTER);
+    static AlterConstraint altered(Tokens t, String name) {
+        int first = t.index();
+        var attributes = attributes(t, OF_ALTER);
+        if (attributes.skipValidation()) {
+            throw Tokens.unsupported("constraints cannot be altered to be NOT VALID", -1);
+        }
+        // ENFORCED is the only clause that is no keyword.
+        var words = IntStream.range(first, t.index()).mapToObj(t::kind).toList();
+        boolean setsEnforcement = words.contains(IDENT);
+        boolean setsDeferral =
+                !setsEnforcement || words.contains(DEFERRABLE) || words.contains(INITIALLY);
+        return new AlterConstraint(name, attributes, setsDeferral, setsEnforcement);
     }
 
     /// Parses the attributes of CREATE CONSTRAINT TRIGGER. Other triggers have none.
@@ -266,6 +290,7 @@ final class ConstraintParser {
     private static Attributes attributes(Tokens t, Allowed allowed) {
         Boolean isDeferrable = null;
         Boolean isDeferred = null;
+        Boolean isEnforced = null;
         var isNotValid = false;
         var isNoInherit = false;
         while (true) {
@@ -274,7 +299,11 @@ final class ConstraintParser {
             if (isNot) {
                 t.skip();
             }
-            if (t.accept(DEFERRABLE)) {
+            if (!isNot && ConstraintAttributes.isEnforcement(t)) {
+                var isWanted = ConstraintAttributes.enforcement(t);
+                refuseConflict(isEnforced != null && isEnforced != isWanted, location);
+                isEnforced = isWanted;
+            } else if (t.accept(DEFERRABLE)) {
                 refuseConflict(isDeferrable != null && isDeferrable == isNot, location);
                 isDeferrable = !isNot;
             } else if (isNot) {
@@ -305,8 +334,13 @@ final class ConstraintParser {
                 "DEFERRABLE");
         refuse(allowed, !allowed.notValid && isNotValid, "NOT VALID");
         refuse(allowed, !allowed.noInherit && isNoInherit, "NO INHERIT");
+        var isOn = !Boolean.FALSE.equals(isEnforced);
+        refuse(
+                allowed,
+                !allowed.enforcement() && isEnforced != null,
+                isOn ? "ENFORCED" : "NOT ENFORCED");
         return new Attributes(
-                isLate || Boolean.TRUE.equals(isDeferrable), isLate, isNoInherit, isNotValid);
+                isLate || Boolean.TRUE.equals(isDeferrable), isLate, isNoInherit, isNotValid, isOn);
     }
 
     private static void refuseConflict(boolean isConflict, int location) {
@@ -372,7 +406,7 @@ final class ConstraintParser {
             }
             case REFERENCES -> {
                 t.skip();
-                yield foreign(t, name, List.of(), location);
+                yield foreign(t, name, ForeignKeyParser.Columns.NONE, location);
             }
             default -> {
                 if (name != null) {
@@ -440,6 +474,7 @@ final class ConstraintParser {
                 null,
                 null,
                 null,
+                false,
                 false,
                 null,
                 Attributes.NONE,

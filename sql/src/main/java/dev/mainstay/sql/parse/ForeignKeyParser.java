@@ -5,17 +5,38 @@ import static dev.mainstay.sql.parse.Token.*;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Parses the REFERENCES clause of a foreign key.
 final class ForeignKeyParser {
 
+    /// The columns on one side of a foreign key.
+    ///
+    /// @param hasPeriod whether the last column is marked PERIOD
+    record Columns(List<String> names, boolean hasPeriod) {
+        static final Columns NONE = new Columns(List.of(), false);
+    }
+
     private ForeignKeyParser() {}
 
+    /// Parses `(a, b [, PERIOD c])`. PERIOD is no keyword here, and may name a column.
+    static Columns columns(Tokens t) {
+        t.expect(LPAREN);
+        var names = new ArrayList<>(List.of(NameParser.column(t)));
+        var hasPeriod = false;
+        while (!hasPeriod && t.accept(COMMA)) {
+            hasPeriod = t.peek(1).isWord() && JsonClauseParser.acceptWord(t, "period");
+            names.add(NameParser.column(t));
+        }
+        t.expect(RPAREN);
+        return new Columns(List.copyOf(names), hasPeriod);
+    }
+
     /// Parses the clause, starting at the referenced table.
-    static ForeignKey read(Tokens t, List<String> columns) {
+    static ForeignKey read(Tokens t, Columns columns) {
         var table = NameParser.relation(t);
-        var referenced = NameParser.optionalColumns(t);
+        var referenced = t.is(LPAREN) ? columns(t) : Columns.NONE;
         var match = match(t);
         ForeignKeyAction update = null;
         ForeignKeyAction delete = null;
@@ -47,12 +68,14 @@ final class ForeignKeyParser {
         }
         return new ForeignKey(
                 table,
-                columns,
-                referenced,
+                columns.names,
+                referenced.names,
                 match,
                 update == null ? ForeignKeyAction.NO_ACTION : update,
                 delete == null ? ForeignKeyAction.NO_ACTION : delete,
-                nulled);
+                nulled,
+                columns.hasPeriod,
+                referenced.hasPeriod);
     }
 
     private static ForeignKeyMatch match(Tokens t) {

@@ -144,12 +144,7 @@ final class ModifyPlanner {
                 values.add(source.preparer.apply(target.expression()));
             }
         }
-        var old = new ArrayList<Expr>();
-        for (var column : table.columns()) {
-            var shown = new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0);
-            old.add(source.preparer.apply(shown));
-        }
-        var all = new ArrayList<>(old);
+        var all = columnsOfView(source);
         all.addAll(values);
         returning.forEach(expression -> collectOtherColumns(expression, all));
         var rows = source.plan(all).project(all, level.planning.costs);
@@ -168,9 +163,38 @@ final class ModifyPlanner {
                 rows.plan().cost());
     }
 
+    /// Returns the view's columns, with which the rows for its triggers begin.
+    private List<Expr> columnsOfView(FromPlanner source) {
+        var old = new ArrayList<Expr>();
+        for (var column : table.columns()) {
+            var shown = new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0);
+            old.add(source.preparer.apply(shown));
+        }
+        return old;
+    }
+
+    /// Returns the view's columns, and then the columns that expressions read. A value of a WHEN
+    /// clause must not be computed for the rows of other clauses.
+    private List<Expr> inputOfView(FromPlanner source, List<Expr> needed) {
+        var all = columnsOfView(source);
+        needed.forEach(expression -> collectColumns(expression, all));
+        return all;
+    }
+
+    private static void collectColumns(Expr expression, List<Expr> to) {
+        if (expression instanceof Expr.Var) {
+            to.add(expression);
+        } else {
+            ExprTree.each(expression, child -> collectColumns(child, to));
+        }
+    }
+
     private Plan merge(FromPlanner source, List<Expr> returning) {
-        source.lock(List.of(entry));
-        var needed = new ArrayList<Expr>();
+        boolean isView = table.kind() == RelationKind.VIEW;
+        if (!isView) {
+            source.lock(List.of(entry));
+        }
+        var needed = isView ? columnsOfView(source) : new ArrayList<Expr>();
         var actions = new ArrayList<Query.MergeAction>();
         for (var action : query.mergeActions) {
             var when = source.preparer.optional(action.condition());
@@ -184,6 +208,9 @@ final class ModifyPlanner {
         }
         returning.forEach(expression -> collectOtherColumns(expression, needed));
         var rows = source.plan(needed);
+        if (isView) {
+            rows = rows.project(inputOfView(source, needed), level.planning.costs);
+        }
         var steps = new ArrayList<Plan.MergeStep>();
         for (var action : actions) {
             var columns = action.targets().stream().mapToInt(Query.Target::attribute).toArray();
@@ -191,6 +218,7 @@ final class ModifyPlanner {
             steps.add(
                     new Plan.MergeStep(
                             action.match().hasTarget(),
+                            action.match().hasSource(),
                             action.command(),
                             rows.resolver().optional(action.condition()),
                             columns,
@@ -203,9 +231,9 @@ final class ModifyPlanner {
                 rows.plan(),
                 new int[0],
                 List.of(),
-                rows.layout().indexOf(RowLockPlanner.key(entry)),
+                isView ? -1 : rows.layout().indexOf(RowLockPlanner.key(entry)),
                 RowRuleReader.read(table, level.planning.context).with(viewChecks),
-                source.recheck(rows),
+                isView ? null : source.recheck(rows),
                 null,
                 new ReturningResolver(rows.layout()).all(returning),
                 steps,

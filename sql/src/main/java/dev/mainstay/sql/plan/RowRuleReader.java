@@ -51,7 +51,7 @@ public final class RowRuleReader {
     private static List<Constraint> checks(Relation table) {
         var checks = new ArrayList<Constraint>();
         for (var constraint : table.constraints()) {
-            if (constraint.kind() == ConstraintKind.CHECK) {
+            if (constraint.kind() == ConstraintKind.CHECK && constraint.isEnforced()) {
                 checks.add(constraint);
             }
         }

@@ -127,6 +127,7 @@ public final class TableUses {
         var read = level.read.get(entry - 1);
         if (entry == query.resultEntry) {
             add(view.view(), level.asOwnerOf, letters(query), read, query.writtenColumns);
+            addMergeInsert(query, view.view(), level.asOwnerOf, query.mergeInsertedColumns);
         } else {
             addRead(view.view(), level.asOwnerOf, locks(query, entry), read);
         }
@@ -164,6 +165,11 @@ public final class TableUses {
                     letters,
                     ofView(query.viewColumns, level.named),
                     ofView(query.viewColumns, query.writtenColumns));
+            addMergeInsert(
+                    query,
+                    view,
+                    level.asOwnerOf,
+                    ofView(query.viewColumns, query.mergeInsertedColumns));
             if (isUpsert) {
                 add(view, level.asOwnerOf, "w", Set.of(), ofView(query.viewColumns, updated));
             }
@@ -173,6 +179,7 @@ public final class TableUses {
             var shown = inner.columns();
             var named = ofView(shown, level.named);
             add(inner.view(), owner, letters, named, ofView(shown, query.writtenColumns));
+            addMergeInsert(query, inner.view(), owner, ofView(shown, query.mergeInsertedColumns));
             if (isUpsert) {
                 add(inner.view(), owner, "w", Set.of(), ofView(shown, updated));
             }
@@ -183,9 +190,13 @@ public final class TableUses {
         if (isUpsert) {
             add(table.relation(), owner, "w", Set.of(), updated);
         }
+        addMergeInsert(query, table.relation(), owner, query.mergeInsertedColumns);
+    }
+
+    private void addMergeInsert(Query query, int relation, int asOwnerOf, Set<Integer> columns) {
         if (query.mergeActions.stream()
                 .anyMatch(action -> action.command() == Query.Command.INSERT)) {
-            add(table.relation(), owner, "a", Set.of(), query.mergeInsertedColumns);
+            add(relation, asOwnerOf, "a", Set.of(), columns);
         }
     }
 

@@ -51,7 +51,7 @@ final class IndexTables {
                         .oid(table.oid())
                         .int2(keys.size())
                         .int2(index.parts().size())
-                        .flag(index.isUnique())
+                        .flag(index.isKey())
                         .flag(!index.areNullsDistinct())
                         .flag(index.isPrimary())
                         .flag(index.isExclusion())
@@ -146,7 +146,7 @@ final class IndexTables {
         request.add(cells.text(constraint.expression()));
     }
 
-    /// Returns the equality operator for each column of a foreign key.
+    /// Returns the operator that compares each column of a foreign key.
     private static List<Integer> operators(
             SystemScan request, Relation relation, Constraint constraint) {
         var operators = new ArrayList<Integer>();
@@ -155,7 +155,18 @@ final class IndexTables {
             var known = request.catalog().type(type);
             int base = known != null && known.kind() == TypeKind.DOMAIN ? known.base() : type;
             int compared = base == Oids.VARCHAR ? Oids.TEXT : base;
-            var equality = BuiltInOperators.exact("=", compared, compared);
+            var kind =
+                    known == null
+                            ? null
+                            : known.baseType(oid ->
+                                            Objects.requireNonNull(request.catalog().type(oid)))
+                                    .kind();
+            compared =
+                    kind == TypeKind.RANGE
+                            ? Oids.ANYRANGE
+                            : kind == TypeKind.MULTIRANGE ? Oids.ANYMULTIRANGE : compared;
+            boolean isPeriod = constraint.hasPeriod() && number == constraint.columns().getLast();
+            var equality = BuiltInOperators.exact(isPeriod ? "&&" : "=", compared, compared);
             operators.add(equality == null ? 0 : equality.oid());
         }
         return operators;

@@ -195,6 +195,16 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), null, null, index.name());
     }
 
+    /// Returns the error for an empty range in the last column of a temporal key.
+    SqlException emptyPeriod(Index index) {
+        return new SqlException(
+                SqlState.CHECK_VIOLATION,
+                "empty WITHOUT OVERLAPS value found in column \"%s\" in relation \"%s\""
+                        .formatted(
+                                table.column(index.parts().getLast().column()).name(),
+                                table.name()));
+    }
+
     /// Formats an index key as `(a, b)=(1, 2)`.
     private String key(Index index, @Nullable Object[] values) {
         return key(table, index.parts(), values, "=");

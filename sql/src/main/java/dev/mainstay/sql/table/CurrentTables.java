@@ -76,12 +76,12 @@ final class CurrentTables {
     }
 
     /// Returns the current version of a locked table's constraint, or null if the table or the
-    /// constraint was dropped.
+    /// constraint was dropped, or is no longer enforced.
     ForeignKeyChecks.@Nullable Reference find(int table, Constraint constraint) {
         var now = catalog().relation(table);
         if (now != null) {
             for (var own : now.constraints()) {
-                if (own.oid() == constraint.oid()) {
+                if (own.oid() == constraint.oid() && own.isEnforced()) {
                     return new ForeignKeyChecks.Reference(now, own);
                 }
             }

@@ -102,6 +102,9 @@ final class ExclusionCheck implements IndexWriter {
     /// Returns a row's values in the index, or null if the row can conflict with no other.
     private @Nullable Object @Nullable [] values(@Nullable Object[] row) {
         @Nullable Object @Nullable [] values = builder.covers(row) ? builder.values(row) : null;
+        if (values != null && index.isTemporal() && Periods.isEmpty(values[values.length - 1])) {
+            throw violations.emptyPeriod(index);
+        }
         return values == null || Arrays.asList(values).contains(null) ? null : values;
     }
 
@@ -142,6 +145,10 @@ final class ExclusionCheck implements IndexWriter {
     @Override
     public void update(
             byte[] key, @Nullable Object[] before, byte[] newKey, @Nullable Object[] now) {
+        if (index.isTemporal() && !builder.hasSameInputs(before, now)) {
+            // The writers of children hold KEY SHARE on the row.
+            transaction.keyLocks().lock(key, RowLockMode.REMOVAL, LockWait.BLOCK);
+        }
         // A row that moves needs the locks too, or a concurrent check could miss it at both keys.
         if (!Arrays.equals(key, newKey) || !builder.hasSameInputs(before, now)) {
             insert(newKey, now);
@@ -270,6 +277,12 @@ final class ExclusionCheck implements IndexWriter {
     }
 
     private TokenQuery query(IndexKeys keys, @Nullable Object[] values) {
+        return query(keys, values, execution);
+    }
+
+    /// Returns the query for the rows of an exclusion constraint's index that may conflict with
+    /// values.
+    static TokenQuery query(IndexKeys keys, @Nullable Object[] values, Execution execution) {
         var tokens = keys.tokens();
         if (tokens == null) {
             // A btree's only commutative operator is equality.
@@ -278,7 +291,7 @@ final class ExclusionCheck implements IndexWriter {
         }
         var terms = new ArrayList<TokenIndex.Term>();
         for (int i = 0; i < values.length; i++) {
-            var operator = BuiltInOperators.get(index.exclusionOperators().get(i)).name();
+            var operator = BuiltInOperators.get(keys.index().exclusionOperators().get(i)).name();
             terms.add(
                     new TokenIndex.Term(
                             i,

@@ -140,6 +140,7 @@ final class ForeignKeyChecks {
                 table.constraints().stream()
                         .filter(c ->
                                 c.kind() == ConstraintKind.FOREIGN_KEY
+                                        && c.isEnforced()
                                         && !InheritanceTree.isForReferencedPartition(table, c))
                         .toList();
         var references = new ArrayList<Reference>();
@@ -148,6 +149,7 @@ final class ForeignKeyChecks {
                 var foreign = constraint.foreign();
                 if (foreign != null
                         && foreign.table() == table.oid()
+                        && constraint.isEnforced()
                         && !PartitionedKeys.isInherited(child, constraint)) {
                     references.add(new Reference(child, constraint));
                 }

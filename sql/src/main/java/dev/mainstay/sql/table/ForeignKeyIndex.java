@@ -24,13 +24,15 @@ record ForeignKeyIndex(IndexKeys keys, List<Integer> columns, int length) {
     static @Nullable ForeignKeyIndex find(TableLayout layout, Constraint key, Execution execution) {
         var columns = key.columns();
         var collators = collators(key, execution);
+        // A child's period need not equal its parent's.
+        var equal = key.hasPeriod() ? columns.subList(0, columns.size() - 1) : columns;
         ForeignKeyIndex best = null;
         for (var index : layout.table().indexes()) {
             int length =
                     (int)
                             index.parts().stream()
                                     .takeWhile(part ->
-                                            columns.contains(part.column())
+                                            equal.contains(part.column())
                                                     && hasEquality(
                                                             layout.table(),
                                                             part,

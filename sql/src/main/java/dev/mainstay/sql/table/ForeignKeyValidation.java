@@ -63,6 +63,20 @@ final class ForeignKeyValidation {
 
     /// Throws 23503 for the first row without a parent.
     void run() {
+        if (constraint.hasPeriod()) {
+            // A period has no single entry to compare.
+            suspect = from;
+        } else {
+            findSuspect();
+        }
+        if (suspect != null) {
+            try (var rows = transaction.scanNewest(suspect, to)) {
+                scan().forEach(rows, (_, row) -> lookUp(row));
+            }
+        }
+    }
+
+    private void findSuspect() {
         try (var view = transaction.openNewest();
                 var sorter = new KeySorter(IndexBuild.memory(execution))) {
             var scan = scan();
@@ -72,11 +86,6 @@ final class ForeignKeyValidation {
             sorter.forEach((entry, rowKey) -> compare(view, entry, rowKey));
         } finally {
             closeEntries();
-        }
-        if (suspect != null) {
-            try (var rows = transaction.scanNewest(suspect, to)) {
-                scan().forEach(rows, (_, row) -> lookUp(row));
-            }
         }
     }
 

@@ -43,7 +43,20 @@ final class MergedRows implements Rows {
     private boolean hasBegun;
     private boolean isDone;
 
-    private record Step(Plan.MergeStep plan, @Nullable Evaluator condition, Evaluator[] values) {}
+    /// A compiled WHEN clause.
+    record Step(Plan.MergeStep plan, @Nullable Evaluator condition, Evaluator[] values) {
+        static Step of(Plan.MergeStep step, Execution execution) {
+            var condition = step.condition();
+            return new Step(
+                    step,
+                    condition == null ? null : Evaluators.compile(condition, execution),
+                    Evaluators.compile(step.values(), execution));
+        }
+
+        boolean accepts(@Nullable Object[] row) {
+            return condition == null || condition.isTrue(row, Evaluator.NO_ROW);
+        }
+    }
 
     MergedRows(
             Plan.Modify plan, ForeignKeyChecks foreignKeys, ResultTable root, Execution execution) {
@@ -69,14 +82,7 @@ final class MergedRows implements Rows {
                         LockWaitPolicy.BLOCK,
                         execution);
         recheck = new RecheckRun(Objects.requireNonNull(plan.recheck()), List.of(lock), execution);
-        for (var step : plan.steps()) {
-            var condition = step.condition();
-            steps.add(
-                    new Step(
-                            step,
-                            condition == null ? null : Evaluators.compile(condition, execution),
-                            Evaluators.compile(step.values(), execution)));
-        }
+        plan.steps().forEach(step -> steps.add(Step.of(step, execution)));
     }
 
     @Override
@@ -142,7 +148,8 @@ final class MergedRows implements Rows {
         boolean isDelete = step.plan.command() == Query.Command.DELETE;
         switch (lock.lockAndRecord(read, isDelete ? RowLockMode.REMOVAL : RowLockMode.REWRITE)) {
             case UNCHANGED -> write(step, read, read);
-            case CHANGED -> mergeAgain(read);
+            case CHANGED -> mergeAgain(read, step.plan.hasSource());
+            // As in PostgreSQL, this holds even for a target row without a source row.
             case DELETED, BUSY -> write(choose(false, read), read, read);
             case SELF_MODIFIED ->
                     throw affectedTwice(isDelete ? TriggerEvent.DELETE : TriggerEvent.UPDATE);
@@ -152,7 +159,7 @@ final class MergedRows implements Rows {
 
     /// Chooses the WHEN clause again after a concurrent update. If the target row no longer matches
     /// its source row, each of the two counts as not matched.
-    private void mergeAgain(@Nullable Object[] read) {
+    private void mergeAgain(@Nullable Object[] read, boolean hasSource) {
         @Nullable Object @Nullable [] newest = recheck.run(read);
         if (newest != null && newest[plan.keyColumn()] != null) {
             write(choose(true, newest), newest, read);
@@ -162,15 +169,16 @@ final class MergedRows implements Rows {
         if (alone != null) {
             write(choose(true, alone), alone, read);
         }
-        @Nullable Object[] source = newest == null ? read : newest;
-        write(choose(false, source), source, read);
+        if (hasSource) {
+            @Nullable Object[] source = newest == null ? read : newest;
+            write(choose(false, source), source, read);
+        }
     }
 
     /// Returns the first WHEN clause that applies, or null if there is none or it says DO NOTHING.
     private @Nullable Step choose(boolean isMatched, @Nullable Object[] row) {
         for (var step : steps) {
-            if (step.plan.isMatched() == isMatched
-                    && (step.condition == null || step.condition.isTrue(row, Evaluator.NO_ROW))) {
+            if (step.plan.isMatched() == isMatched && step.accepts(row)) {
                 return step.plan.command() == Query.Command.SELECT ? null : step;
             }
         }

@@ -94,8 +94,24 @@ final class ParentCheck {
     /// The index entry of a parent, and the table or partition that would have it.
     private record Sought(TableLayout layout, IndexKeys index, byte[] entry) {}
 
+    /// The values that a parent would have in the index of its table or partition.
+    private record ParentKey(TableLayout layout, IndexKeys index, @Nullable Object[] values) {}
+
     /// Returns null if no parent can have the values.
     private @Nullable Sought locate(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        var key = parentKey(constraint, child, parent, values);
+        return key == null
+                ? null
+                : new Sought(
+                        key.layout,
+                        key.index,
+                        key.index
+                                .prefix(new KeyBuilder(), key.values, values.length)
+                                .toByteArray());
+    }
+
+    private @Nullable ParentKey parentKey(
             Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
         var named = keys.layout(parent);
         var namedIndex = named.keys(constraint.index()).index();
@@ -121,8 +137,50 @@ final class ParentCheck {
                                 ? InheritanceTree.ownPart(
                                         keys.currentTables.catalog(), leaf, constraint.index())
                                 : constraint.index());
-        return new Sought(
-                layout, index, index.prefix(new KeyBuilder(), sought, sought.length).toByteArray());
+        return new ParentKey(layout, index, sought);
+    }
+
+    private TemporalParents parentsOf(ParentKey key) {
+        return new TemporalParents(key.layout, key.index, key.values, execution);
+    }
+
+    /// Checks a foreign key with PERIOD, and locks all parents.
+    private void checkPeriod(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        var key = parentKey(constraint, child, parent, values);
+        try {
+            if (key != null && (usesSnapshot ? lockParents(key) : parentsOf(key).isCovered())) {
+                return;
+            }
+        } catch (SqlException e) {
+            // A child that is gone by now needs no parents.
+            if (e.state() != SqlState.T_R_SERIALIZATION_FAILURE
+                    || !isChangeable
+                    || keys.isReferredTo(child.table(), constraint, values)) {
+                throw e;
+            }
+            return;
+        }
+        reportMissing(constraint, child, parent, values);
+    }
+
+    private boolean lockParents(ParentKey key) {
+        var transaction = execution.transaction();
+        OwnRewrites.checkReadable(key.layout.table(), transaction);
+        return parentsOf(key)
+                .lock(
+                        transaction.isolation() != Isolation.READ_COMMITTED
+                                && !isAfterSnapshot(key.layout.table(), key.index.index()));
+    }
+
+    private boolean hasParent(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        if (constraint.hasPeriod()) {
+            var key = parentKey(constraint, child, parent, values);
+            return key != null && parentsOf(key).isOverlapped();
+        }
+        var entry = entryOf(constraint, child, parent, values);
+        return entry != null && execution.transaction().getNewest(entry) != null;
     }
 
     /// Returns the key that the parent of these values has in its index, or null if no parent can
@@ -137,9 +195,7 @@ final class ParentCheck {
     void checkAbsent(Constraint key, TableLayout child, @Nullable Object[] values) {
         var foreign = Objects.requireNonNull(key.foreign());
         var partition = Objects.requireNonNull(execution.catalog().relation(foreign.table()));
-        var sought =
-                Arrays.asList(values).contains(null) ? null : locate(key, child, partition, values);
-        if (sought != null && execution.transaction().getNewest(sought.entry) != null) {
+        if (!Arrays.asList(values).contains(null) && hasParent(key, child, partition, values)) {
             throw new SqlException(
                             SqlState.FOREIGN_KEY_VIOLATION,
                             "removing partition \"%s\" violates foreign key constraint \"%s\""
@@ -155,6 +211,10 @@ final class ParentCheck {
 
     void check(
             Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
+        if (constraint.hasPeriod()) {
+            checkPeriod(constraint, child, parent, values);
+            return;
+        }
         if (!(locate(constraint, child, parent, values)
                 instanceof Sought(var layout, var index, var entry))) {
             reportMissing(constraint, child, parent, values);
@@ -189,7 +249,7 @@ final class ParentCheck {
             @Nullable Object[] values,
             List<LockRequest> locks) {
         var current = keys.currentTables.find(child.table().oid(), constraint);
-        if (current == null) {
+        if (current == null || constraint.hasPeriod()) {
             return;
         }
         var catalog = keys.currentTables.catalog();

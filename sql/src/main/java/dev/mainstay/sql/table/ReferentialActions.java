@@ -44,11 +44,9 @@ final class ReferentialActions {
     ///   ACTION
     void checkNoChildren(
             TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
-        if (isLenient && parentExists(parent, reference, key)) {
-            return;
-        }
-        if (keys.partitioned.referencing(reference).stream()
-                .noneMatch(leaf -> visit(parent, leaf, key, RowLockMode.KEY_SHARE, _ -> {}))) {
+        if (!(reference.constraint().hasPeriod()
+                ? hasChildInGap(parent, reference, key)
+                : hasChild(parent, reference, key, isLenient))) {
             return;
         }
         var constraint = reference.constraint();
@@ -76,15 +74,56 @@ final class ReferentialActions {
                         constraint.name());
     }
 
+    private boolean hasChild(
+            TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
+        return !(isLenient && parentExists(parent, reference, key))
+                && keys.partitioned.referencing(reference).stream()
+                        .anyMatch(leaf ->
+                                visit(
+                                        parent,
+                                        leaf,
+                                        key,
+                                        _ -> true,
+                                        RowLockMode.KEY_SHARE,
+                                        _ -> {}));
+    }
+
+    /// Returns whether a child overlaps a part of a removed period that no parent covers now. The
+    /// remaining parents need no locks: only this transaction can have written rows in that period.
+    private boolean hasChildInGap(TableLayout parent, Reference reference, @Nullable Object[] key) {
+        var index = parent.keys(reference.constraint().index());
+        var parents =
+                new TemporalParents(parent, index, inIndexOrder(index, reference, key), execution);
+        var gaps = parents.gaps();
+        if (Periods.isEmpty(gaps)) {
+            return false;
+        }
+        @Nullable Object[] equal = Arrays.copyOf(key, key.length - 1);
+        for (var leaf : keys.partitioned.referencing(reference)) {
+            int period = leaf.constraint().columns().getLast() - 1;
+            Predicate<@Nullable Object[]> isInGap =
+                    row -> parents.periods.overlap(LargeValue.resolve(row[period]), gaps);
+            if (visit(parent, leaf, equal, isInGap, RowLockMode.KEY_SHARE, _ -> {})) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean parentExists(TableLayout parent, Reference reference, @Nullable Object[] key) {
         var index = parent.keys(reference.constraint().index());
+        var entry = index.prefix(new KeyBuilder(), inIndexOrder(index, reference, key), key.length);
+        return execution.transaction().getNewest(entry.toByteArray()) != null;
+    }
+
+    private static @Nullable Object[] inIndexOrder(
+            IndexKeys index, Reference reference, @Nullable Object[] key) {
         var columns = ForeignKeyChecks.foreign(reference).columns();
         @Nullable Object[] values = new @Nullable Object[key.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = key[columns.indexOf(index.index().parts().get(i).column())];
         }
-        var entry = index.prefix(new KeyBuilder(), values, values.length).toByteArray();
-        return execution.transaction().getNewest(entry) != null;
+        return values;
     }
 
     /// Runs CASCADE, SET NULL or SET DEFAULT as the owner of the child table.
@@ -133,6 +172,7 @@ final class ReferentialActions {
                     parent,
                     leaf,
                     key,
+                    _ -> true,
                     strength,
                     child -> {
                         OwnRewrites.checkReadable(leaf.child(), execution.transaction());
@@ -178,10 +218,14 @@ final class ReferentialActions {
 
     /// Locks and visits the children of a key that is given in the parent's types. Returns false if
     /// there is none.
+    ///
+    /// @param key without the period, if the foreign key has one
+    /// @param filter a further condition on the children
     private boolean visit(
             TableLayout parent,
             Reference reference,
             @Nullable Object[] key,
+            Predicate<@Nullable Object[]> filter,
             RowLockMode strength,
             Consumer<Child> action) {
         var layout = keys.layout(reference.child());
@@ -202,7 +246,7 @@ final class ReferentialActions {
                     && visit(
                             reference,
                             sought,
-                            refersTo(layout, reference, sought),
+                            refersTo(layout, reference, sought).and(filter),
                             strength,
                             action);
         }
@@ -210,7 +254,7 @@ final class ReferentialActions {
         return visit(
                 reference,
                 null,
-                row -> equals(parent, layout, reference, collators, row, key),
+                row -> equals(parent, layout, reference, collators, row, key) && filter.test(row),
                 strength,
                 action);
     }

@@ -203,7 +203,7 @@ public final class TableLayout {
 
     private boolean hasKeyColumn(IntPredicate isWanted) {
         for (var index : table().indexes()) {
-            boolean isKey = index.isUnique() && !index.isComputed();
+            boolean isKey = index.isKey() && !index.isComputed();
             for (int i = 0; isKey && i < index.parts().size(); i++) {
                 if (isWanted.test(index.parts().get(i).column())) {
                     return true;

@@ -8,17 +8,22 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Runs INSERT, UPDATE or DELETE on a view with INSTEAD OF triggers.
+/// Runs INSERT, UPDATE, DELETE or MERGE on a view with INSTEAD OF triggers.
 final class ViewRows implements Rows {
 
     private final Plan.Modify plan;
     private final Execution execution;
     private final ForeignKeyChecks checks;
     private final Rows input;
-    private final TableTriggers triggers;
+
+    /// Null only for a MERGE whose clauses all do nothing.
+    private final @Nullable TableTriggers triggers;
+
+    private final List<MergedRows.Step> steps;
     private final Evaluator[] values;
     private final ReturningList returning;
     private boolean hasBegun;
@@ -28,7 +33,8 @@ final class ViewRows implements Rows {
         this.plan = plan;
         this.execution = execution;
         this.checks = checks;
-        triggers = Objects.requireNonNull(checks.triggers(layout));
+        triggers = checks.triggers(layout);
+        steps = plan.steps().stream().map(step -> MergedRows.Step.of(step, execution)).toList();
         input = execution.open(plan.input());
         values = Evaluators.compile(plan.values(), execution);
         returning = new ReturningList(plan, row -> row, execution);
@@ -36,6 +42,9 @@ final class ViewRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        if (triggers == null) {
+            return null;
+        }
         if (!hasBegun) {
             hasBegun = true;
             triggers.begin(plan);
@@ -49,9 +58,10 @@ final class ViewRows implements Rows {
                 return null;
             }
             @Nullable Object[] row = read.clone();
-            @Nullable Object @Nullable [] written =
-                    plan.command() == Query.Command.INSERT ? insert(row) : change(row);
-            @Nullable Object @Nullable [] output = returning.evaluate(plan.command(), written, row);
+            @Nullable Object @Nullable [] output =
+                    plan.command() == Query.Command.MERGE
+                            ? merge(row)
+                            : write(plan.command(), plan.updated(), values, row);
             if (output != null) {
                 return output;
             }
@@ -59,21 +69,39 @@ final class ViewRows implements Rows {
         return null;
     }
 
-    private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
-        return triggers.fireBeforeRow(TriggerEvent.INSERT, null, row) ? row : null;
+    private @Nullable Object @Nullable [] merge(@Nullable Object[] row) {
+        for (var step : steps) {
+            if (step.accepts(row)) {
+                var command = step.plan().command();
+                return command == Query.Command.SELECT
+                        ? null
+                        : write(command, step.plan().columns(), step.values(), row);
+            }
+        }
+        return null;
     }
 
-    private @Nullable Object @Nullable [] change(@Nullable Object[] row) {
+    /// Fires the triggers for a row of the input, which begins with the view's columns. Returns the
+    /// values of RETURNING, or null if a trigger has skipped the row.
+    private @Nullable Object @Nullable [] write(
+            Query.Command command, int[] columns, Evaluator[] assigned, @Nullable Object[] row) {
         @Nullable Object[] before = Arrays.copyOf(row, plan.table().columns().size());
-        returning.keepOld(null, before);
-        if (plan.command() == Query.Command.DELETE) {
-            return triggers.fireBeforeRow(TriggerEvent.DELETE, before, null) ? before : null;
-        }
         @Nullable Object[] now = before.clone();
-        for (int i = 0; i < values.length; i++) {
-            now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
+        for (int i = 0; i < assigned.length; i++) {
+            now[columns[i] - 1] = assigned[i].value(row, Evaluator.NO_ROW);
         }
-        return triggers.fireBeforeRow(TriggerEvent.UPDATE, before, now) ? now : null;
+        if (command != Query.Command.INSERT) {
+            returning.keepOld(null, before);
+        }
+        var fired = Objects.requireNonNull(triggers);
+        boolean isWritten =
+                switch (command) {
+                    case INSERT -> fired.fireBeforeRow(TriggerEvent.INSERT, null, now);
+                    case UPDATE -> fired.fireBeforeRow(TriggerEvent.UPDATE, before, now);
+                    case DELETE -> fired.fireBeforeRow(TriggerEvent.DELETE, before, null);
+                    case SELECT, MERGE -> throw new AssertionError(command);
+                };
+        return returning.evaluate(command, isWritten ? now : null, row);
     }
 
     @Override

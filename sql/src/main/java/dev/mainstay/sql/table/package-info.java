@@ -20,6 +20,7 @@
 /// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
 ///   [DeferrableKeys], [KeyRechecks], [ConstraintViolations], [ReplicaIdentityChecks],
 ///   [CurrentTables].
+/// - For foreign keys with PERIOD: [TemporalParents], [Periods].
 /// - The index for the children of a key: [ForeignKeyIndex]. The values that an action sets:
 ///   [KeyAssignments].
 /// - Triggers: [TableTriggers], [TransitionRows], [EventQueue], [TriggerColumns].

@@ -376,7 +376,7 @@ public final class Transaction {
     }
 
     /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
-    boolean isOwn(byte[] key) {
+    public boolean isOwn(byte[] key) {
         return privateRanges.contains(key) || hasWritten(key);
     }
 

@@ -271,7 +271,7 @@ final class TableScript {
         if (index == null) {
             return sql;
         }
-        if (!index.options().isEmpty() && !index.isExclusion()) {
+        if (!index.options().isEmpty() && constraint.kind() != ConstraintKind.EXCLUSION) {
             var options = ObjectDefinitions.options(index.options());
             sql += "; ALTER INDEX %s SET (%s)".formatted(indexName(index), options);
         }

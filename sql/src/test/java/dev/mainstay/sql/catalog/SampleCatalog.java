@@ -214,7 +214,8 @@ public final class SampleCatalog {
                             ForeignKeyAction.NO_ACTION,
                             ForeignKeyAction.NO_ACTION,
                             ForeignKeyMatch.SIMPLE,
-                            List.of());
+                            List.of(),
+                            false);
             var constraint = name + "_" + column + "_fkey";
             return constrain(
                     constraint,
@@ -259,7 +260,8 @@ public final class SampleCatalog {
                             List.of(),
                             List.of(),
                             hasRecords && where != null,
-                            0));
+                            0,
+                            false));
             return this;
         }
 
@@ -282,7 +284,8 @@ public final class SampleCatalog {
                             false,
                             false,
                             true,
-                            false));
+                            false,
+                            true));
             return this;
         }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.index;
 
 import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -9,9 +10,12 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.SystemColumnNames;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IndexMethod;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.type.TypeNames;
@@ -80,6 +84,61 @@ public final class ExclusionDdl {
                 KeyConstraintDdl.enforcedBy(
                         made, ddl.newOid(), ConstraintKind.EXCLUSION, constraint.attributes()));
         return made;
+    }
+
+    /// Returns the nameless index of a key with WITHOUT OVERLAPS. It compares the last column by
+    /// `&&`, and the others by `=`.
+    Index temporalIndex(RelationDraft table, TableElement.Constraint key) {
+        var period = Objects.requireNonNull(table.column(key.keys().getLast()));
+        checkPeriod(period.name(), period.type(), ddl);
+        if (key.keys().size() < 2) {
+            throw SqlErrors.syntax("constraint using WITHOUT OVERLAPS needs at least two columns");
+        }
+        if (key.nullsNotDistinct()) {
+            throw SqlException.unsupported("NULLS NOT DISTINCT with WITHOUT OVERLAPS");
+        }
+        var elements =
+                key.keys().stream()
+                        .map(name ->
+                                new TableElement.IndexElem(
+                                        name,
+                                        null,
+                                        List.of(),
+                                        List.of(),
+                                        List.of(),
+                                        SortBy.Dir.DEFAULT,
+                                        SortBy.Nulls.DEFAULT))
+                        .toList();
+        var index =
+                new CreateIndex(ddl)
+                        .define(
+                                table,
+                                IndexMethod.GIST,
+                                elements,
+                                key.including(),
+                                null,
+                                key.options());
+        var operators = new ArrayList<Integer>();
+        for (var part : index.parts()) {
+            var name = part.column() == period.number() ? "&&" : "=";
+            // An extension's operator need not be on the search path.
+            var exact = BuiltInOperators.exact(name, part.type(), part.type());
+            operators.add(
+                    exact != null && OperatorClass.of(part.operatorClass()).supports(exact.oid())
+                            ? exact.oid()
+                            : operator(List.of(name), part, ddl));
+        }
+        return index.withExclusionOperators(operators).withIsTemporal(true);
+    }
+
+    /// Throws 42804 unless the column of WITHOUT OVERLAPS can have this type.
+    public static void checkPeriod(String column, int type, DdlStatement ddl) {
+        var kind = Objects.requireNonNull(ddl.view().baseType(type)).kind();
+        if (kind != TypeKind.RANGE && kind != TypeKind.MULTIRANGE) {
+            throw SqlErrors.typeMismatch(
+                    "column \"%s\" in WITHOUT OVERLAPS is not a range or multirange type"
+                            .formatted(column));
+        }
     }
 
     /// Returns the operators of an index whose columns get other types.

@@ -45,6 +45,7 @@ public final class KeyConstraintDdl {
             return columns.equals(other.columns)
                     && constraint.including().equals(other.constraint.including())
                     && constraint.nullsNotDistinct() == other.constraint.nullsNotDistinct()
+                    && constraint.withoutOverlaps() == other.constraint.withoutOverlaps()
                     && mine.deferrable() == others.deferrable()
                     && mine.initdeferred() == others.initdeferred();
         }
@@ -134,12 +135,28 @@ public final class KeyConstraintDdl {
 
     private Index create(RelationDraft table, KeySpec key) {
         var constraint = key.constraint;
+        for (var name : key.isPrimary() ? key.columns : List.<String>of()) {
+            table.change(column(table, name), draft -> draft.withIsNotNull(true));
+        }
+        var index =
+                constraint.withoutOverlaps()
+                        ? new ExclusionDdl(ddl, naming).temporalIndex(table, constraint)
+                        : uniqueIndex(table, key);
+        var made =
+                index.withName(name(table, key))
+                        .withIsPrimary(key.isPrimary())
+                        .withIsDeferrable(constraint.attributes().deferrable());
+        table.add(made);
+        var kind = key.isPrimary() ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE;
+        table.constraints.add(enforcedBy(made, ddl.newOid(), kind, constraint.attributes()));
+        return made;
+    }
+
+    private Index uniqueIndex(RelationDraft table, KeySpec key) {
+        var constraint = key.constraint;
         var parts = new ArrayList<Part>();
         for (var name : key.columns) {
             var column = column(table, name);
-            if (key.isPrimary() && !column.isNotNull()) {
-                table.change(column, draft -> draft.withIsNotNull(true));
-            }
             parts.add(
                     new Part(
                             column.number(),
@@ -158,20 +175,12 @@ public final class KeyConstraintDdl {
         }
         var included = new ArrayList<Integer>();
         constraint.including().forEach(name -> included.add(column(table, name).number()));
-        var made =
-                Index.of(ddl.newOid())
-                        .withName(name(table, key))
-                        .withParts(parts)
-                        .withIncluded(included)
-                        .withIsUnique(true)
-                        .withIsPrimary(key.isPrimary())
-                        .withAreNullsDistinct(!constraint.nullsNotDistinct())
-                        .withOptions(StorageParameters.INDEX.read(constraint.options()))
-                        .withIsDeferrable(constraint.attributes().deferrable());
-        table.add(made);
-        var kind = key.isPrimary() ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE;
-        table.constraints.add(enforcedBy(made, ddl.newOid(), kind, constraint.attributes()));
-        return made;
+        return Index.of(ddl.newOid())
+                .withParts(parts)
+                .withIncluded(included)
+                .withIsUnique(true)
+                .withAreNullsDistinct(!constraint.nullsNotDistinct())
+                .withOptions(StorageParameters.INDEX.read(constraint.options()));
     }
 
     /// Returns the constraint that an index enforces, under the index's name.

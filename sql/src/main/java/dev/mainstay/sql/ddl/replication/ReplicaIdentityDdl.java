@@ -31,7 +31,7 @@ public final class ReplicaIdentityDdl {
     private Index usable(String name) {
         var index = index(name);
         var quoted = "index \"" + name + "\"";
-        if (!index.isUnique()) {
+        if (!index.isKey()) {
             throw unusable(SqlState.WRONG_OBJECT_TYPE, "non-unique " + quoted);
         }
         if (table.build().isDeferrable(index)) {

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.DdlStatement;
@@ -73,8 +74,12 @@ final class AddColumn {
 
     private void fill(Column column, List<Relation> sequences) {
         var text = column.defaultText();
-        if (column.identity() != IdentityKind.NONE) {
-            int sequence = sequences.getFirst().oid();
+        int sequence =
+                column.identity() != IdentityKind.NONE
+                        ? sequences.getFirst().oid()
+                        : InheritanceTree.identitySequence(
+                                ddl.view(), table.draft.build(), column.name());
+        if (sequence != 0) {
             table.values.put(column.number(), new Expr.NextValue(sequence, column.type()));
             table.needsRewrite = true;
             table.isRewrittenInPostgres = true;
@@ -171,7 +176,9 @@ final class AddColumn {
                                 key.matchtype(),
                                 key.updAction(),
                                 key.delAction(),
-                                key.delSetCols());
+                                key.delSetCols(),
+                                false,
+                                key.pkWithPeriod());
         return constraint.withKeys(names).withFk(reference);
     }
 }

@@ -308,6 +308,9 @@ final class AlterColumnType {
             var expression = part.expression();
             if (part.column() == column) {
                 var now = relation.column(column);
+                if (index.isTemporal() && part.equals(index.parts().getLast())) {
+                    ExclusionDdl.checkPeriod(now.name(), now.type(), ddl);
+                }
                 // A key keeps a collation that was written for it.
                 boolean isOwn = part.collation() != table.before.column(column).collation();
                 parts.add(

@@ -292,6 +292,9 @@ final class AlterTableState {
                                             + " constraint")
                                     .formatted(name, draft.name));
                 }
+                if (!constraint.isEnforced()) {
+                    throw SqlErrors.wrongState("cannot validate NOT ENFORCED constraint");
+                }
                 if (!constraint.isValidated()) {
                     var key = constraint.foreign();
                     if (key != null) {
@@ -312,15 +315,19 @@ final class AlterTableState {
             var constraint = draft.constraints.get(i);
             if (constraint.name().equals(action.name())) {
                 if (constraint.kind() != ConstraintKind.FOREIGN_KEY) {
-                    throw SqlErrors.wrongObjectType(
-                            "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
-                                    .formatted(action.name(), draft.name));
+                    var message =
+                            action.setsDeferral()
+                                    ? "constraint \"%s\" of relation \"%s\" is not a foreign key"
+                                            + " constraint"
+                                    : "cannot alter enforceability of constraint \"%s\" of relation"
+                                            + " \"%s\"";
+                    throw SqlErrors.wrongObjectType(message.formatted(action.name(), draft.name));
                 }
-                var changed =
-                        constraint
-                                .withIsDeferrable(action.attributes().deferrable())
-                                .withIsDeferred(action.attributes().initdeferred());
-                ReferencedPartitions.setDeferral(draft, constraint.oid(), changed);
+                var changed = new ForeignKeyDdl(ddl, naming).alter(draft, constraint, action);
+                unchecked.removeIf(key -> key.oid() == changed.oid() && !changed.isEnforced());
+                if (!constraint.isValidated()) {
+                    check(changed);
+                }
                 return;
             }
         }

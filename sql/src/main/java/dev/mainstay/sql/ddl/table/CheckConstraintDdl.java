@@ -41,7 +41,11 @@ final class CheckConstraintDdl {
             TableElement.Attributes attributes) {
         var merged =
                 new InheritedColumns(ddl, table)
-                        .mergeLocalCheck(name, condition.text(), attributes.isNoInherit());
+                        .mergeLocalCheck(
+                                name,
+                                condition.text(),
+                                attributes.isNoInherit(),
+                                attributes.isEnforced());
         if (merged != null) {
             return merged;
         }
@@ -51,7 +55,8 @@ final class CheckConstraintDdl {
                         .withColumns(columns)
                         .withExpression(condition.text())
                         .withIsValidated(!attributes.skipValidation())
-                        .withIsNoInherit(attributes.isNoInherit());
+                        .withIsNoInherit(attributes.isNoInherit())
+                        .enforced(attributes.isEnforced());
         table.constraints.add(added);
         table.refer(added.oid(), condition.references(added.oid(), table.oid));
         return added;

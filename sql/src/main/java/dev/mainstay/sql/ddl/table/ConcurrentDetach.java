@@ -156,7 +156,8 @@ public final class ConcurrentDetach {
                 new StoredSqlWriter(ddl)
                         .retyped(String.join(" AND ", conditions), table, DdlExpressionKind.CHECK);
         if (table.constraints().stream()
-                .anyMatch(check -> condition.text().equals(check.expression()))) {
+                .anyMatch(check ->
+                        check.isEnforced() && condition.text().equals(check.expression()))) {
             return;
         }
         var draft = new RelationDraft(table);

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.analyze.QualifiedName;
+import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -25,6 +26,7 @@ import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -58,17 +60,58 @@ final class ForeignKeyDdl {
             children.add(column(name, table.column(name)));
         }
         var parents = new ArrayList<Column>();
-        int index;
+        Index index;
         if (key.pkAttrs().isEmpty()) {
-            var primary = primary(parent);
-            index = primary.oid();
-            primary.parts().forEach(part -> parents.add(parent.column(part.column())));
+            index = primary(parent);
+            index.parts().forEach(part -> parents.add(parent.column(part.column())));
         } else {
             for (var name : key.pkAttrs()) {
                 parents.add(column(name, parent.column(name)));
             }
-            index = matching(parent, parents);
+            TemporalForeignKeys.checkSides(key, key.pkWithPeriod());
+            index = matching(parent, parents, key.pkWithPeriod());
         }
+        TemporalForeignKeys.check(key, index);
+        checkColumns(table, parent, keyName, key, children, parents);
+        var setColumns = new ArrayList<Integer>();
+        for (var set : key.delSetCols()) {
+            setColumns.add(setColumn(set, children));
+        }
+        var foreign =
+                new Constraint.ForeignKey(
+                        parent.oid(),
+                        parents.stream().map(Column::number).toList(),
+                        key.updAction(),
+                        key.delAction(),
+                        key.matchtype(),
+                        setColumns,
+                        key.fkWithPeriod());
+        var added =
+                Constraint.of(ddl.newOid(), keyName, ConstraintKind.FOREIGN_KEY)
+                        .withColumns(children.stream().map(Column::number).toList())
+                        .withIndex(index.oid())
+                        .withForeign(foreign)
+                        .withIsDeferrable(constraint.attributes().deferrable())
+                        .withIsDeferred(constraint.attributes().initdeferred())
+                        .withIsValidated(!constraint.attributes().skipValidation())
+                        .enforced(constraint.attributes().isEnforced());
+        if (table.partitionKey != null
+                && !added.isValidated()
+                && ddl.view().relation(table.oid) != null) {
+            ddl.context.transactions().require(Feature.NEWER_CONSTRAINTS);
+        }
+        table.constraints.add(added);
+        new ReferencedPartitions(ddl).addKeysBelow(table, added, naming);
+        return added;
+    }
+
+    private void checkColumns(
+            RelationDraft table,
+            Relation parent,
+            String keyName,
+            ForeignKey key,
+            List<Column> children,
+            List<Column> parents) {
         if (parents.size() != children.size()) {
             throw new SqlException(
                     SqlState.INVALID_FOREIGN_KEY,
@@ -81,29 +124,32 @@ final class ForeignKeyDdl {
         for (int i = 0; i < children.size(); i++) {
             checkTypes(keyName, children.get(i), parents.get(i));
         }
-        var setColumns = new ArrayList<Integer>();
-        for (var set : key.delSetCols()) {
-            setColumns.add(setColumn(set, children));
+    }
+
+    /// Runs ALTER CONSTRAINT, and returns the changed key. The caller must validate a key that has
+    /// become valid.
+    Constraint alter(RelationDraft table, Constraint key, AlterTableCmd.AlterConstraint action) {
+        var wanted = action.attributes();
+        var changed =
+                action.setsDeferral()
+                        ? key.withIsDeferrable(wanted.deferrable())
+                                .withIsDeferred(wanted.initdeferred())
+                        : key;
+        if (action.setsEnforcement() && wanted.isEnforced() != key.isEnforced()) {
+            changed = changed.withIsValidated(true).enforced(wanted.isEnforced());
+            var parent = ddl.current(Objects.requireNonNull(key.foreign()).table());
+            for (var one :
+                    parent.isPartitioned()
+                            ? InheritanceTree.withAllDescendants(ddl.view(), parent)
+                            : List.of(parent)) {
+                if (one.oid() != table.oid) {
+                    // A DELETE that waits for this lock must be planned again.
+                    ddl.renew(one.oid(), TableLockMode.SHARE_ROW_EXCLUSIVE);
+                }
+            }
         }
-        var foreign =
-                new Constraint.ForeignKey(
-                        parent.oid(),
-                        parents.stream().map(Column::number).toList(),
-                        key.updAction(),
-                        key.delAction(),
-                        key.matchtype(),
-                        setColumns);
-        var added =
-                Constraint.of(ddl.newOid(), keyName, ConstraintKind.FOREIGN_KEY)
-                        .withColumns(children.stream().map(Column::number).toList())
-                        .withIndex(index)
-                        .withForeign(foreign)
-                        .withIsDeferrable(constraint.attributes().deferrable())
-                        .withIsDeferred(constraint.attributes().initdeferred())
-                        .withIsValidated(!constraint.attributes().skipValidation());
-        table.constraints.add(added);
-        new ReferencedPartitions(ddl).addKeysBelow(table, added, naming);
-        return added;
+        ReferencedPartitions.setDeferral(table, key.oid(), changed);
+        return changed;
     }
 
     private Relation parent(RelationDraft table, ForeignKey key) {
@@ -176,18 +222,24 @@ final class ForeignKeyDdl {
         return index;
     }
 
-    /// Returns the oid of a unique index over exactly these columns, in any order.
-    private static int matching(Relation parent, List<Column> columns) {
+    /// Returns a unique index over exactly these columns, in any order.
+    private static Index matching(Relation parent, List<Column> columns, boolean hasPeriod) {
         var wanted = columns.stream().map(Column::number).toList();
-        for (var index : parent.indexes()) {
+        // Without PERIOD a temporal key is found last, and only for its error.
+        for (var index :
+                parent.indexes().stream()
+                        .sorted(Comparator.comparing(Index::isTemporal))
+                        .toList()) {
             var keys = index.parts().stream().map(Part::column).toList();
-            if (index.isUnique()
+            if ((hasPeriod
+                            ? index.isTemporal() && keys.getLast().equals(wanted.getLast())
+                            : index.isKey())
                     && index.isValid()
                     && index.predicate() == null
                     && keys.size() == wanted.size()
                     && keys.containsAll(wanted)
                     && wanted.containsAll(keys)) {
-                return immediate(parent, index, "unique constraint").oid();
+                return immediate(parent, index, "unique constraint");
             }
         }
         throw new SqlException(

@@ -8,7 +8,6 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.PartitionedTableRules;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
@@ -78,22 +77,36 @@ public final class InheritanceRules {
                 }
             }
             case AlterTableCmd.ValidateConstraint(var name)
-                    when InheritanceTree.passesDown(table, name) ->
+                    when InheritanceTree.passesDown(table, name) || isKeyOfPartitions(name) ->
                     refuseIf(
                             leavesChildren && !constraint(name).isValidated(),
                             "constraint must be validated on child tables too");
-            case AlterTableCmd.AlterConstraint alter
-                    when table.constraint(alter.name()) != null
-                            && isInherited(constraint(alter.name())) ->
-                    throw SqlErrors.wrongState(
-                                    "cannot alter constraint \"%s\" on relation \"%s\""
-                                            .formatted(alter.name(), table.name()))
-                            .withHint("You may alter the constraint it derives from, instead.");
+            case AlterTableCmd.AlterConstraint alter when table.constraint(alter.name()) != null ->
+                    checkAlter(alter);
             case AlterTableCmd.RelOptions(var options, boolean isReset)
                     when table.isPartitioned() && !isReset ->
                     throw PartitionKeyDdl.noParameter(options.getFirst().defname());
             default -> {}
         }
+    }
+
+    private void checkAlter(AlterTableCmd.AlterConstraint alter) {
+        if (isInherited(constraint(alter.name()))) {
+            throw SqlErrors.wrongState(
+                            "cannot alter constraint \"%s\" on relation \"%s\""
+                                    .formatted(alter.name(), table.name()))
+                    .withHint("You may alter the constraint it derives from, instead.");
+        }
+        if (alter.setsEnforcement() && leavesChildren && isKeyOfPartitions(alter.name())) {
+            throw SqlErrors.invalidTable("constraint must be altered in child tables too")
+                    .withHint(WITHOUT_ONLY);
+        }
+    }
+
+    private boolean isKeyOfPartitions(String name) {
+        return table.isPartitioned()
+                && table.constraint(name) != null
+                && constraint(name).foreign() != null;
     }
 
     private void checkDropExpression(String column) {
@@ -111,7 +124,8 @@ public final class InheritanceRules {
         if (table.column(column.colname()) == null) {
             refuseIf(leavesChildren, "column must be added to child tables too");
             refuseIf(
-                    !catalog.children(table.oid()).isEmpty()
+                    !table.isPartitioned()
+                            && !catalog.children(table.oid()).isEmpty()
                             && column.constraints().stream()
                                     .anyMatch(one ->
                                             one.contype() == TableElement.ConstrType.IDENTITY),
@@ -128,23 +142,17 @@ public final class InheritanceRules {
         if (!table.isPartitioned()) {
             return;
         }
-        if (constraint.contype() == TableElement.ConstrType.EXCLUSION) {
-            throw PartitionedTableRules.noExclusion();
-        }
+
         if (constraint.indexname() != null) {
             throw SqlErrors.notSupported(
                     "ALTER TABLE / ADD CONSTRAINT USING INDEX is not supported on partitioned"
                             + " tables");
         }
         var key = constraint.fk();
-        if (key != null && (leavesChildren || constraint.attributes().skipValidation())) {
-            var tables =
-                    " foreign key on partitioned table \"%s\" referencing relation \"%s\""
-                            .formatted(table.name(), key.pktable().relname());
-            throw leavesChildren
-                    ? SqlErrors.wrongObjectType("cannot use ONLY for" + tables)
-                    : SqlErrors.wrongObjectType("cannot add NOT VALID" + tables)
-                            .withDetail("This feature is not yet supported on partitioned tables.");
+        if (key != null && leavesChildren) {
+            throw SqlErrors.wrongObjectType(
+                    "cannot use ONLY for foreign key on partitioned table \"%s\" referencing relation \"%s\""
+                            .formatted(table.name(), key.pktable().relname()));
         }
     }
 

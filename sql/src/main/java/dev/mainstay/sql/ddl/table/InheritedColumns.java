@@ -173,7 +173,8 @@ final class InheritedColumns {
                         .withColumns(numbers(parent, check.columns()))
                         .withExpression(check.expression())
                         .withIsNoInherit(false)
-                        .withIsValidated(isValidated);
+                        .withIsValidated(isValidated)
+                        .enforced(check.isEnforced());
         child.constraints.add(copy);
         child.inheritedOnly.add(copy.oid());
         copyReferences(parent, check.oid(), copy.oid());
@@ -182,7 +183,7 @@ final class InheritedColumns {
 
     /// Returns the inherited check with which a check that the child defines merges, or null.
     @Nullable Constraint mergeLocalCheck(
-            @Nullable String name, String expression, boolean isNoInherit) {
+            @Nullable String name, String expression, boolean isNoInherit, boolean isEnforced) {
         var known = name == null ? null : constraint(name);
         if (known == null || !child.inheritedOnly.contains(known.oid())) {
             return null;
@@ -193,11 +194,22 @@ final class InheritedColumns {
         if (isNoInherit) {
             throw conflict(known, "inherited");
         }
+        if (known.isEnforced() && !isEnforced) {
+            throw conflict(known, "NOT ENFORCED");
+        }
         ddl.notice("merging constraint \"" + name + "\" with inherited definition");
         if (child.bound == null) {
             child.inheritedOnly.remove(known.oid());
         }
-        return known;
+        return isEnforced ? enforce(known) : known;
+    }
+
+    /// Enforces a check of the child that has merged with an enforced one. If the child has rows,
+    /// the caller must validate the result.
+    Constraint enforce(Constraint check) {
+        var changed = check.isEnforced() ? check : check.withIsEnforced(true).withIsValidated(true);
+        child.constraints.set(child.constraints.indexOf(check), changed);
+        return changed;
     }
 
     /// Merges a check that a parent has gained with the child's constraint of the same name.
@@ -207,6 +219,9 @@ final class InheritedColumns {
         }
         if (own.isNoInherit()) {
             throw conflict(own, "non-inherited");
+        }
+        if (check.isEnforced() && !own.isEnforced()) {
+            throw conflict(own, "NOT ENFORCED");
         }
         if (check.isValidated() && !own.isValidated()) {
             throw conflict(own, "NOT VALID");

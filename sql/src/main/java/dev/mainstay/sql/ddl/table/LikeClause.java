@@ -167,7 +167,8 @@ final class LikeClause {
                         .mergeLocalCheck(
                                 check.name(),
                                 String.valueOf(check.expression()),
-                                check.isNoInherit())
+                                check.isNoInherit(),
+                                check.isEnforced())
                 != null) {
             return;
         }
@@ -184,7 +185,8 @@ final class LikeClause {
                 Constraint.of(oid, check.name(), ConstraintKind.CHECK)
                         .withColumns(stored.columns())
                         .withExpression(text)
-                        .withIsNoInherit(check.isNoInherit());
+                        .withIsNoInherit(check.isNoInherit())
+                        .enforced(check.isEnforced());
         table.constraints.add(copy);
         table.refer(oid, stored.references(oid, table.oid));
     }
@@ -203,10 +205,7 @@ final class LikeClause {
         int oid = ddl.newOid();
         var names =
                 GeneratedNames.columns(IndexColumns.names(source, index).subList(0, parts.size()));
-        var label =
-                index.isPrimary()
-                        ? "pkey"
-                        : index.isExclusion() ? "excl" : constraint != null ? "key" : "idx";
+        var label = index.constraintLabel(constraint != null);
         var name =
                 naming.relation(
                         table.name,

@@ -153,6 +153,8 @@ final class NewChild {
                     throw SqlErrors.duplicateObject(
                             "check constraint name \"%s\" appears multiple times but with different expressions"
                                     .formatted(check.name()));
+                } else if (check.isEnforced()) {
+                    inherited.enforce(known);
                 }
             }
         }

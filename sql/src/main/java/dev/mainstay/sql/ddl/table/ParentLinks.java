@@ -158,12 +158,15 @@ final class ParentLinks {
                     "child table \"%s\" has different definition for check constraint \"%s\""
                             .formatted(child.name, check.name()));
         }
-        if (own.isNoInherit() || (check.isValidated() && !own.isValidated())) {
+        boolean isLaxer = check.isEnforced() && !own.isEnforced();
+        if (own.isNoInherit() || isLaxer || (check.isValidated() && !own.isValidated())) {
             throw SqlErrors.invalidObject(
                     "constraint \"%s\" conflicts with %s constraint on child table \"%s\""
                             .formatted(
                                     own.name(),
-                                    own.isNoInherit() ? "non-inherited" : "NOT VALID",
+                                    own.isNoInherit()
+                                            ? "non-inherited"
+                                            : isLaxer ? "NOT ENFORCED" : "NOT VALID",
                                     child.name));
         }
         if (child.bound != null) {

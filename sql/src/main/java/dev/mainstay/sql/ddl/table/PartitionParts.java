@@ -14,6 +14,7 @@ import dev.mainstay.sql.ddl.IndexStorage;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.system.IndexColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.Comparator;
@@ -84,7 +85,8 @@ final class PartitionParts {
                 .filter(key ->
                         key.foreign() != null
                                 && before.constraints().stream()
-                                        .noneMatch(old -> old.oid() == key.oid()))
+                                        .noneMatch(
+                                                old -> old.oid() == key.oid() && old.isValidated()))
                 .forEach(state::check);
         state.finish();
         passDown(ddl, before, mode);
@@ -143,6 +145,8 @@ final class PartitionParts {
     boolean matches(Index index, Index own) {
         var wanted = ColumnMap.renumbered(index, column -> columns.number(parent, column));
         return wanted.isUnique() == own.isUnique()
+                && wanted.isTemporal() == own.isTemporal()
+                && wanted.exclusionOperators().equals(own.exclusionOperators())
                 && wanted.areNullsDistinct() == own.areNullsDistinct()
                 && wanted.isDeferrable() == own.isDeferrable()
                 && wanted.method().equals(own.method())
@@ -176,7 +180,7 @@ final class PartitionParts {
                         index.isPrimary()
                                 ? null
                                 : GeneratedNames.columns(IndexColumns.names(parent, index)),
-                        index.isPrimary() ? "pkey" : key != null ? "key" : "idx",
+                        index.constraintLabel(key != null),
                         child.namespace,
                         key != null);
         var made = IndexStorage.withNew(copy, oid, ddl).withOid(oid).withName(name);
@@ -211,7 +215,6 @@ final class PartitionParts {
                         .filter(one ->
                                 wanted.equals(one.foreign())
                                         && one.columns().equals(referencing)
-                                        && one.isValidated()
                                         && one.isDeferrable() == key.isDeferrable()
                                         && one.isDeferred() == key.isDeferred()
                                         && !child.parentParts.containsKey(one.oid()))
@@ -229,10 +232,19 @@ final class PartitionParts {
                                     child.namespace,
                                     names)
                             : key.name();
-            own = copy(key, name).withForeign(wanted);
+            own =
+                    copy(key, name)
+                            .withForeign(wanted)
+                            .withIsValidated(key.isValidated())
+                            .enforced(key.isEnforced());
             child.constraints.add(own);
+        } else if (own.isEnforced() != key.isEnforced()) {
+            throw SqlErrors.invalidObject(
+                    "constraint \"%s\" enforceability conflicts with constraint \"%s\" on relation \"%s\""
+                            .formatted(key.name(), own.name(), child.name));
         }
         ReferencedPartitions.removeKeysBelow(child, own.oid());
+        ReferencedPartitions.setDeferral(child, own.oid(), key);
         child.parentParts.put(own.oid(), key.oid());
         // A DELETE of a referenced row that was planned without this partition must be planned
         // again.

@@ -76,7 +76,8 @@ final class ReferencedPartitions {
                 copy.withForeign(f.withTable(partition.oid()).withColumns(referencedColumns))
                         .withIsDeferrable(key.isDeferrable())
                         .withIsDeferred(key.isDeferred())
-                        .withIsValidated(key.isValidated());
+                        .withIsValidated(key.isValidated())
+                        .enforced(key.isEnforced());
         table.constraints.add(copy);
         table.parentParts.put(copy.oid(), key.oid());
         addKeysBelow(table, copy, naming);
@@ -160,7 +161,9 @@ final class ReferencedPartitions {
         table.constraints.removeIf(one -> below.contains(one.oid()));
     }
 
-    /// Gives a key, and those for the referenced partitions, the deferral and validity of `model`.
+    /// Gives a key, and those for the referenced partitions, the deferral and enforcement of
+    /// `model`. They become valid with `model`, and a partition's key may be valid before its
+    /// parent's.
     static void setDeferral(RelationDraft table, int key, Constraint model) {
         var keys = keysBelow(table, key);
         keys.add(key);
@@ -170,7 +173,8 @@ final class ReferencedPartitions {
             }
             return one.withIsDeferrable(model.isDeferrable())
                     .withIsDeferred(model.isDeferred())
-                    .withIsValidated(model.isValidated());
+                    .withIsValidated(model.isValidated() || one.isValidated())
+                    .enforced(model.isEnforced());
         });
     }
 }

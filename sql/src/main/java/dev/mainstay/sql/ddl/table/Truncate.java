@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl.table;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
+import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
@@ -124,6 +125,16 @@ public final class Truncate {
         return ddl.view().referencing(table.oid()).stream().flatMap(this::withPartitions).toList();
     }
 
+    /// Returns those of [#referencing] that have an enforced key to the table.
+    private List<Relation> enforcing(Relation table) {
+        return ddl.view().referencing(table.oid()).stream()
+                .filter(other ->
+                        ReferencedPartitions.keysTo(other, table.oid()).stream()
+                                .anyMatch(Constraint::isEnforced))
+                .flatMap(this::withPartitions)
+                .toList();
+    }
+
     private Stream<Relation> withPartitions(Relation table) {
         return table.isPartitioned()
                 ? InheritanceTree.withAllDescendants(ddl.view(), table).stream()
@@ -154,7 +165,7 @@ public final class Truncate {
                 .flatMap(this::withPartitions)
                 .forEach(table -> emptied.add(table.oid()));
         for (var table : tables.values()) {
-            for (var referencing : referencing(table)) {
+            for (var referencing : enforcing(table)) {
                 if (!emptied.contains(referencing.oid())) {
                     throw SqlErrors.notSupported(
                                     "cannot truncate a table referenced in a foreign key"

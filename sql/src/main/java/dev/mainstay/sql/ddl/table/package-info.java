@@ -5,7 +5,8 @@
 /// - Tables: [ColumnDdl], [LikeClause], [Truncate], [StorageSwap], [OnCommitActions].
 /// - ALTER TABLE: [AlterTableState], [AlterTablePasses], [AddColumn], [AlterColumnType],
 ///   [TypeWidening], [ColumnActions], [InapplicableActions], [TableFlagDdl], [AlterIndex].
-/// - Constraints: [CheckConstraintDdl], [ForeignKeyDdl], [KeyFromIndex], [NotNullNames].
+/// - Constraints: [CheckConstraintDdl], [ForeignKeyDdl], [TemporalForeignKeys], [KeyFromIndex],
+///   [NotNullNames].
 /// - Statistics objects: [StatisticsDdl].
 /// - Triggers and policies: [TriggerDdl], [TransitionTables], [PolicyDdl].
 /// - Inheritance: [NewChild], [ParentLinks], [InheritedColumns], [InheritanceRules],

@@ -112,6 +112,10 @@ public final class DomainDdl {
             String name,
             int namespace,
             TypeResolver.Resolved base) {
+        if (!constraint.attributes().isEnforced()) {
+            throw SqlErrors.invalidObject(
+                    "specifying constraint enforceability not supported for domains");
+        }
         switch (constraint.contype()) {
             case NOTNULL -> declared.isNotNull = true;
             case NULL -> {
@@ -237,6 +241,9 @@ public final class DomainDdl {
         var constraint = statement.constraint();
         if (constraint == null) {
             throw new IllegalStateException("ADD without a constraint");
+        }
+        if (!constraint.attributes().isEnforced()) {
+            throw SqlErrors.notSupported("CHECK constraints cannot be marked NOT ENFORCED");
         }
         var base = new TypeResolver.Resolved(domain.base(), domain.baseTypmod());
         var check = check(constraint, domain.name(), domain.namespace(), base, checks);

@@ -434,10 +434,11 @@ public sealed interface Plan {
     }
 
     /// A WHEN clause of MERGE. `values` are assigned to the attributes `columns`; an INSERT lists
-    /// all attributes. `isMatched` tells whether the clause applies to input rows with a key.
-    /// Whether they have a source row is part of the condition.
+    /// all attributes. `isMatched` tells whether the clause applies to input rows with a key. The
+    /// condition implies `hasSource`, and for a view, whose rows have no keys, `isMatched` too.
     record MergeStep(
             boolean isMatched,
+            boolean hasSource,
             Query.Command command,
             @Nullable Expr condition,
             int[] columns,

@@ -12,6 +12,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// `pg_get_constraintdef`: a constraint as ALTER TABLE … ADD CONSTRAINT would write it.
 record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean isPretty) {
@@ -25,7 +26,7 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
             text.append(" INITIALLY DEFERRED");
         }
         if (!constraint.isValidated()) {
-            text.append(" NOT VALID");
+            text.append(constraint.isEnforced() ? " NOT VALID" : " NOT ENFORCED");
         }
         return text.toString();
     }
@@ -40,10 +41,11 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
                             isPretty)
                     .exclusion();
         }
-        var columns = columns(table, constraint.columns());
         var foreign = constraint.foreign();
         if (foreign != null) {
-            return "FOREIGN KEY " + columns + references(table, foreign);
+            return "FOREIGN KEY "
+                    + columns(table, constraint.columns(), foreign)
+                    + references(table, foreign);
         }
         var check = constraint.expression();
         if (check != null) {
@@ -57,15 +59,32 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
         if (index != null && !index.areNullsDistinct()) {
             text += "NULLS NOT DISTINCT ";
         }
-        text += columns;
+        text +=
+                columns(
+                        table,
+                        constraint.columns(),
+                        index != null && index.isTemporal() ? "%s WITHOUT OVERLAPS" : "%s");
         return index == null || index.included().isEmpty()
                 ? text
                 : text + " INCLUDE " + columns(table, index.included());
     }
 
     private static String columns(Relation table, List<Integer> numbers) {
-        return numbers.stream()
-                .map(number -> IdentifierQuoting.quote(table.column(number).name()))
+        return columns(table, numbers, "%s");
+    }
+
+    private static String columns(Relation table, List<Integer> numbers, ForeignKey key) {
+        return columns(table, numbers, key.hasPeriod() ? "PERIOD %s" : "%s");
+    }
+
+    /// @param last the format of the last column
+    private static String columns(Relation table, List<Integer> numbers, String last) {
+        return IntStream.range(0, numbers.size())
+                .mapToObj(i ->
+                        (i == numbers.size() - 1 ? last : "%s")
+                                .formatted(
+                                        IdentifierQuoting.quote(
+                                                table.column(numbers.get(i)).name())))
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
@@ -77,7 +96,7 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
         var text =
                 new StringBuilder(" REFERENCES ")
                         .append(VisibleNames.relation(catalog, parent))
-                        .append(columns(parent, foreign.columns()));
+                        .append(columns(parent, foreign.columns(), foreign));
         if (foreign.match() == ForeignKeyMatch.FULL) {
             text.append(" MATCH FULL");
         }

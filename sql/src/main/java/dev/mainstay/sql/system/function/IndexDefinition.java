@@ -49,7 +49,7 @@ record IndexDefinition(
     }
 
     String statement() {
-        var text = new StringBuilder(index.isUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
+        var text = new StringBuilder(index.isKey() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
         text.append(IdentifierQuoting.quote(index.name()))
                 .append(table.isPartitioned() && !isPretty ? " ON ONLY " : " ON ");
         text.append(
