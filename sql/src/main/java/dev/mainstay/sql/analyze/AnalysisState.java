@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ final class AnalysisState {
 
     /// The call in a CALL statement, which alone may name a procedure.
     @Nullable FuncCall procedureCall;
+
+    /// Whether the statement has named a system relation that differs between the two shapes.
+    boolean dependsOnShape;
 
     /// How many expressions enclose the one that is being analyzed.
     int expressionDepth;
@@ -95,6 +99,22 @@ final class AnalysisState {
     /// type.
     AnalysisState ofRetypedText() {
         return ofStoredText(enclosingViews, false);
+    }
+
+    /// Returns a new state for the same statement, in which the system relations have the shape
+    /// that the session does not have.
+    AnalysisState inOtherShape() {
+        var path = new ArrayList<>(searchPath);
+        if (!path.removeIf(oid -> oid == Shape18.PATH_MARK)) {
+            path.add(Shape18.PATH_MARK);
+        }
+        return new AnalysisState(
+                context,
+                path,
+                ParameterTypes.of(context),
+                keepsBindings,
+                expandsViews,
+                enclosingViews);
     }
 
     /// Returns a state for analyzing the definition of the view with this oid.

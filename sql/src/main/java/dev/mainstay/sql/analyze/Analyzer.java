@@ -6,6 +6,8 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.parse.Parser;
@@ -43,10 +45,51 @@ public final class Analyzer {
 
     public Query analyze(PreparableStmt statement) {
         return StatementErrors.guardDepth(() -> {
-            var query = StatementAnalyzer.analyze(new QueryScope(analysis, null), statement);
-            parameterTypes = analysis.parameters.finish();
-            return collated(query);
+            try {
+                return analyzeIn(analysis, statement);
+            } catch (SqlException e) {
+                return analyzeInOtherShape(statement, e);
+            }
         });
+    }
+
+    private Query analyzeIn(AnalysisState state, PreparableStmt statement) {
+        var query = StatementAnalyzer.analyze(new QueryScope(state, null), statement);
+        parameterTypes = state.parameters.finish();
+        return collated(query);
+    }
+
+    /// Gives a statement of a routine or a definition the system relations of the other shape, for
+    /// which it may have been written. Throws `failure` if that does not help.
+    private Query analyzeInOtherShape(PreparableStmt statement, SqlException failure) {
+        if (!mayFitOtherShape(failure)) {
+            throw failure;
+        }
+        try {
+            return analyzeIn(analysis.inOtherShape(), statement);
+        } catch (SqlException _) {
+            throw failure;
+        }
+    }
+
+    private boolean mayFitOtherShape(SqlException failure) {
+        boolean isKept = !analysis.expandsViews || analysis.context.variables() != null;
+        boolean missesName =
+                failure.state() == SqlState.UNDEFINED_COLUMN
+                        || failure.state() == SqlState.UNDEFINED_TABLE;
+        return isKept && missesName && analysis.dependsOnShape && !analysis.isStoredText();
+    }
+
+    /// Analyzes an expression of a routine. One that may fit the other shape must run as a query.
+    private @Nullable Expr inRoutine(Supplier<@Nullable Expr> work) {
+        try {
+            return StatementErrors.guardDepth(() -> Optional.ofNullable(work.get())).orElse(null);
+        } catch (SqlException e) {
+            if (mayFitOtherShape(e)) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     /// Resolves a binary operator for two values of one type.
@@ -93,12 +136,10 @@ public final class Analyzer {
     /// @param type the type to coerce the value to, by an assignment cast or else through text; or
     ///   0
     public @Nullable Expr analyzeInRoutine(Expression expression, int type, int typmod) {
-        return StatementErrors.guardDepth(() ->
-                        Optional.ofNullable(
-                                RoutineExpressionAnalyzer.analyze(
-                                        analysis, expression, type, typmod)))
-                .map(value -> collated(null, () -> value))
-                .orElse(null);
+        var value =
+                inRoutine(() ->
+                        RoutineExpressionAnalyzer.analyze(analysis, expression, type, typmod));
+        return value == null ? null : collated(null, () -> value);
     }
 
     /// Returns why a view with this query is not automatically updatable, or null if it is.
@@ -167,8 +208,7 @@ public final class Analyzer {
     /// Analyzes an expression of a routine, and leaves a literal or a row without a type. Returns
     /// null if the expression must run as a query.
     public @Nullable Expr analyzeUncoerced(Expression expression) {
-        return StatementErrors.guardDepth(
-                () -> RoutineExpressionAnalyzer.uncoerced(analysis, expression));
+        return inRoutine(() -> RoutineExpressionAnalyzer.uncoerced(analysis, expression));
     }
 
     /// Does the same as [#analyzeExpression] for SQL that is stored in the catalog. Unqualified

@@ -22,9 +22,14 @@ final class RelationLookup {
             return Shape18.named(name);
         }
         var found = inAnyShape(analysis, schema, name);
-        return found != null && analysis.searchPath.contains(Shape18.PATH_MARK)
-                ? Shape18.of(found)
-                : found;
+        var variant =
+                found != null
+                        ? Shape18.of(found)
+                        : schema == null || schema.equals("pg_catalog")
+                                ? Shape18.added(name)
+                                : null;
+        analysis.dependsOnShape |= variant != null && Shape18.variant(variant.oid()) != null;
+        return analysis.searchPath.contains(Shape18.PATH_MARK) ? variant : found;
     }
 
     private static @Nullable Relation inAnyShape(

@@ -2,11 +2,14 @@ package dev.mainstay.sql.analyze;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +73,16 @@ final class RowCoercion {
     }
 
     /// Returns whether a type is the row type of a descendant of the table that has the type
-    /// `target`.
+    /// `target`, or of the same system relation in the other shape.
     static boolean inherits(AnalysisState analysis, int source, int target) {
         var table = analysis.catalog.relationOfType(source);
+        if (table != null && (Types.isOfVariant(source) || Types.isOfVariant(target))) {
+            var other = analysis.catalog.relationOfType(target);
+            return other != null
+                    && other.rowType() == target
+                    && source != target
+                    && Shape18.shownOid(other.oid()) == Shape18.shownOid(table.oid());
+        }
         return table != null
                 && InheritanceTree.parents(analysis.catalog, table).stream()
                         .anyMatch(parent ->
@@ -87,19 +97,10 @@ final class RowCoercion {
                     "casting the result of a volatile function to the row type of a parent");
         }
         var parent = requireNonNull(analysis.catalog.relationOfType(target));
-        var numbers =
-                ColumnMap.of(parent, requireNonNull(analysis.catalog.relationOfType(row.type())));
+        var child = requireNonNull(analysis.catalog.relationOfType(row.type()));
         var fields =
                 parent.columns().stream()
-                        .<Expr>map(column ->
-                                column.isDropped()
-                                        ? new Expr.Const(Oids.VOID, -1, null, 0)
-                                        : new Expr.Field(
-                                                row,
-                                                numbers.inChild(column.number()),
-                                                column.type(),
-                                                column.typmod(),
-                                                0))
+                        .map(column -> field(analysis, row, child, column))
                         .toList();
         var names =
                 parent.columns().stream()
@@ -115,6 +116,23 @@ final class RowCoercion {
                 new Expr.Row(target, fields, names, 0),
                 target,
                 ExprLocations.of(row));
+    }
+
+    /// Returns the field of a row that has a column's name. Only a system relation in the other
+    /// shape can lack the field, which gives NULL, or have it with another type.
+    private static Expr field(AnalysisState analysis, Expr row, Relation table, Column wanted) {
+        if (wanted.isDropped()) {
+            return new Expr.Const(Oids.VOID, -1, null, 0);
+        }
+        var own = table.column(wanted.name());
+        var field =
+                own == null ? null : new Expr.Field(row, own.number(), own.type(), own.typmod(), 0);
+        var value =
+                field == null || field.type() == wanted.type()
+                        ? field
+                        : analysis.coercions.toTarget(
+                                field, wanted.type(), -1, CoercionMode.assignment(0));
+        return value == null ? new Expr.Const(wanted.type(), -1, null, 0) : value;
     }
 
     /// Returns the fields of a record, or null if they are known only at run time.

@@ -64,6 +64,25 @@ public final class Privileges {
         return List.copyOf(grants);
     }
 
+    /// Adds MAINTAIN to the owner's own grant if that has all other privileges of a table.
+    public static List<Grant> withMaintainOf(int owner, List<Grant> grants) {
+        var others = all(AclKind.RELATION);
+        return grants.stream()
+                .map(grant ->
+                        grant.grantee() == owner
+                                        && grant.grantor() == owner
+                                        && grant.privileges().equals(others)
+                                ? new Grant(
+                                        owner,
+                                        owner,
+                                        others + MAINTAIN,
+                                        grant.options().equals(others)
+                                                ? others + MAINTAIN
+                                                : grant.options())
+                                : grant)
+                .toList();
+    }
+
     /// Returns the letters in display order, without duplicates.
     public static String sorted(String letters) {
         var sorted = new StringBuilder();

@@ -62,6 +62,16 @@ public final class Shape18 {
         return variant != null && variant.namespace() == relation.namespace() ? variant : relation;
     }
 
+    /// Returns whether a type describes the rows of a system relation in the shape that the session
+    /// does not have.
+    public static boolean isOfOtherShape(int type, CatalogView catalog) {
+        if (!catalog.hasShape18()) {
+            return Types.isOfVariant(type);
+        }
+        var known = CatalogKeys.isBuiltIn(type) && !Types.isOfVariant(type) ? Types.of(type) : null;
+        return known != null && Types.ofVariant(known.name()) != null;
+    }
+
     /// Returns the columns of a relation's computed rows: see [Origin].
     public static List<Column> computedColumns(Relation relation) {
         var columns = new ArrayList<>(relation.columns());
@@ -85,7 +95,8 @@ public final class Shape18 {
         return BY_OID.values().stream().filter(v -> v.base == null).map(Variant::relation).toList();
     }
 
-    static @Nullable Relation added(String name) {
+    /// Returns the relation of this name among [#added()], or null.
+    public static @Nullable Relation added(String name) {
         var variant = BY_NAME.get(name);
         return variant == null || variant.base != null ? null : variant.relation;
     }

@@ -66,9 +66,31 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return Privileges.without(held, endsMaintain ? revoked + Privileges.MAINTAIN : revoked);
     }
 
-    /// Keeps the owner's own grant equal to the default one, which lacks MAINTAIN.
+    /// Revokes like [#without], for a user who sees every MAINTAIN and so keeps those that `less`
+    /// does not name.
+    public GrantList withoutExactly(Grant less) {
+        return of(Privileges.withMaintainOf(owner, grants))
+                .changed(grant ->
+                        areOfSameRoles(grant, less)
+                                ? new Grant(
+                                        grant.grantee(),
+                                        grant.grantor(),
+                                        Privileges.without(grant.privileges(), less.privileges()),
+                                        Privileges.without(
+                                                grant.options(),
+                                                less.privileges() + less.options()))
+                                : grant)
+                .withoutMaintainOfOwner();
+    }
+
+    /// Keeps the owner's full grant equal to the default one, which lacks MAINTAIN.
     public GrantList withoutMaintainOfOwner() {
-        return without(new Grant(owner, owner, Privileges.MAINTAIN, ""));
+        return changed(grant ->
+                grant.grantee() == owner
+                                && grant.grantor() == owner
+                                && Privileges.hidesMaintain(grant.privileges())
+                        ? less(grant, Privileges.MAINTAIN, "")
+                        : grant);
     }
 
     private GrantList changed(UnaryOperator<Grant> change) {

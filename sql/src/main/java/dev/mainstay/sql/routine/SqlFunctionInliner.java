@@ -7,6 +7,7 @@ import dev.mainstay.sql.analyze.Mutability;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.BuiltInProcedures;
@@ -327,6 +328,7 @@ public final class SqlFunctionInliner {
                                         one instanceof Expr.Collate mark && mark.input() != null)
                         && !routine.isSecurityDefiner()
                         && routine.settings().isEmpty()
+                        && !Shape18.isOfOtherShape(routine.returnType(), catalog)
                         // A cached plan would keep the time of a literal such as 'now'.
                         && !DateTimeKeywords.meansMoment(routine.source())
                         && routine.inputTypes().size() == call.arguments().size();

@@ -20,11 +20,13 @@ public final class Session implements AutoCloseable {
 
     private final SessionContext context;
     private final PortalRunner portals;
+    private final DumpGuard dumpGuard;
     public final SessionActivity activity;
 
     Session(SessionContext context) {
         this.context = context;
         this.portals = new PortalRunner(context);
+        this.dumpGuard = new DumpGuard(context);
         this.activity = new SessionActivity(context);
     }
 
@@ -77,6 +79,7 @@ public final class Session implements AutoCloseable {
         if (commands != null && commands.run(text)) {
             return;
         }
+        dumpGuard.check(text);
         var sources =
                 context.interrupts.timed(
                         () -> context.engine().parse(text, context.client::sendNotice));

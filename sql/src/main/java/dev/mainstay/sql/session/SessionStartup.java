@@ -39,26 +39,16 @@ public final class SessionStartup {
             context.settings.setDefaultUnchecked("role", "none");
             context.warn(e.state(), String.valueOf(e.getMessage()));
         }
-        prepareForDump(catalog, startupParameters.getOrDefault("application_name", ""));
+        if (startupParameters.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
+            // pg_dump turns the timeout off itself only if the server reports version 17 or later.
+            context.settings.setDefaultUnchecked("transaction_timeout", "0");
+        }
         startupParameters.forEach(context.settings::setDefault);
         context.identity.checkRole(catalog, context.settings.get("role"));
         if (context.login.serverPort() != 0) {
             context.settings.setDefaultUnchecked(
                     "port", Integer.toString(context.login.serverPort()));
         }
-    }
-
-    private void prepareForDump(CatalogView catalog, String program) {
-        if (!program.equals("pg_dump") && !program.equals("pg_dumpall")) {
-            return;
-        }
-        // pg_dump turns the timeout off itself only if the server reports version 17 or later.
-        context.settings.setDefaultUnchecked("transaction_timeout", "0");
-        var warnings =
-                program.equals("pg_dump")
-                        ? DumpWarnings.ofDatabase(catalog)
-                        : DumpWarnings.ofRoles(catalog);
-        warnings.forEach(warning -> context.warn(SqlState.WARNING, warning));
     }
 
     /// Lets the session take the commands of the replication protocol. Throws 42501 unless the role

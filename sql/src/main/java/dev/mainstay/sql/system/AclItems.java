@@ -26,7 +26,10 @@ public final class AclItems {
     public static String value(Grant grant, CatalogView catalog) {
         var keys = new RoleKeys(catalog);
         var grantee = grant.grantee() == 0 ? "" : keys.key(grant.grantee());
-        var hidden = Privileges.hidesMaintain(grant.privileges()) ? Privileges.MAINTAIN : "";
+        var hidden =
+                !catalog.hasShape18() && Privileges.hidesMaintain(grant.privileges())
+                        ? Privileges.MAINTAIN
+                        : "";
         int rights =
                 AclItem.rights(
                         Privileges.without(grant.privileges(), hidden),
@@ -36,6 +39,12 @@ public final class AclItems {
 
     public static PgArray array(List<Grant> grants, CatalogView catalog) {
         return SystemRowBuilder.array(Oids.ACLITEM, grants, grant -> value(grant, catalog));
+    }
+
+    /// Returns the ACL of an object that may be a table, whose owner has MAINTAIN without a grant.
+    public static PgArray array(List<Grant> grants, int owner, CatalogView catalog) {
+        return array(
+                catalog.hasShape18() ? Privileges.withMaintainOf(owner, grants) : grants, catalog);
     }
 
     /// Returns an object's ACL, or null if it has none stored.

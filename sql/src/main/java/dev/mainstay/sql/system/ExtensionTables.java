@@ -72,7 +72,7 @@ final class ExtensionTables {
                         relation.oid(),
                         BuiltInObjects.CLASS_RELATION,
                         'i',
-                        AclItems.array(AclItems.SYSTEM, request.catalog()));
+                        AclItems.array(AclItems.SYSTEM, relation.owner(), request.catalog()));
             }
         }
     }

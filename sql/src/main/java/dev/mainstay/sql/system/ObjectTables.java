@@ -213,7 +213,7 @@ final class ObjectTables {
                                 .oid(grants.role())
                                 .oid(grants.namespace())
                                 .letter(grants.letter())
-                                .value(AclItems.array(grants.list(), catalog)));
+                                .value(AclItems.array(grants.list(), grants.role(), catalog)));
             }
         }
     }

@@ -110,9 +110,12 @@ final class RelationTables {
                         .oid(hasRows ? 3 : 0)
                         .oid(hasRows ? 1 : 0);
         if (isSystem) {
-            cells.value(AclItems.array(AclItems.SYSTEM, catalog));
+            cells.value(AclItems.array(AclItems.SYSTEM, relation.owner(), catalog));
         } else {
-            cells.value(AclItems.of(grants, catalog));
+            cells.value(
+                    grants == null
+                            ? null
+                            : AclItems.array(grants.list(), relation.owner(), catalog));
         }
         request.add(
                 cells.textArray(options(relation.options()))

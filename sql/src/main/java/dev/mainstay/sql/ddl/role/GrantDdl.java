@@ -358,13 +358,12 @@ public final class GrantDdl {
         for (var grantee : statement.grantees()) {
             int role = grantee.roletype() == RoleSpec.Type.PUBLIC ? 0 : ddl.role(grantee);
             if (!statement.isGrant()) {
+                var less =
+                        new Grant(role, grantor.role(), options.isEmpty() ? letters : "", options);
                 list =
-                        list.without(
-                                new Grant(
-                                        role,
-                                        grantor.role(),
-                                        options.isEmpty() ? letters : "",
-                                        options));
+                        ddl.view().hasShape18() && ddl.allows(Feature.NEWER_PRIVILEGES)
+                                ? list.withoutExactly(less)
+                                : list.without(less);
                 continue;
             }
             var grant = new Grant(role, grantor.role(), letters, options);

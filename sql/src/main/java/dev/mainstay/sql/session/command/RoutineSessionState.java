@@ -3,13 +3,18 @@ package dev.mainstay.sql.session.command;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.routine.RoutineExecutor.CallEnvironment;
 import dev.mainstay.sql.routine.RoutineExecutor.Callee;
 import dev.mainstay.sql.session.SessionContext;
+import dev.mainstay.sql.setting.ServerVersion;
+import dev.mainstay.sql.type.Types;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +95,7 @@ final class RoutineSessionState implements CallEnvironment {
             }
             return asOwner(routine, code);
         }
-        return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);
+        return settings(routine).isEmpty() ? code.run() : withSettings(routine, code);
     }
 
     @Override
@@ -119,8 +124,9 @@ final class RoutineSessionState implements CallEnvironment {
 
     private <T extends @Nullable Object> T withSettings(Routine routine, Inner<T> code) {
         var before = new HashMap<String, @Nullable String>();
-        routine.settings().keySet().forEach(name -> before.put(name, context.settings.show(name)));
-        routine.settings().forEach((name, value) -> context.settings.set(name, value, true));
+        var settings = settings(routine);
+        settings.keySet().forEach(name -> before.put(name, context.settings.show(name)));
+        settings.forEach((name, value) -> context.settings.set(name, value, true));
         var local = before.keySet().stream().filter(context.settings::isLocal).toList();
         context.env.renewSearchPath();
         try {
@@ -132,6 +138,21 @@ final class RoutineSessionState implements CallEnvironment {
             before.forEach(this::restore);
             context.env.forgetCatalog();
         }
+    }
+
+    /// Returns the settings under which a routine runs. A function that returns the rows of a
+    /// system relation needs the shape in which it was declared.
+    private Map<String, String> settings(Routine routine) {
+        int type = routine.returnType();
+        var known = Types.of(type);
+        if (known == null
+                || known.relation() == 0
+                || !Shape18.isOfOtherShape(type, context.view())) {
+            return routine.settings();
+        }
+        var all = new LinkedHashMap<>(routine.settings());
+        all.putIfAbsent(ServerVersion.SETTING, Types.isOfVariant(type) ? "18" : "15");
+        return all;
     }
 
     private void restore(String name, @Nullable String value) {

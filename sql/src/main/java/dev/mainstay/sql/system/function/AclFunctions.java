@@ -61,7 +61,8 @@ final class AclFunctions {
         if (type == null) {
             throw SqlErrors.internal("unrecognized object type abbreviation: " + kind);
         }
-        return AclItems.array(Privileges.defaults(type, oid(owner)), call.env().catalog());
+        return AclItems.array(
+                Privileges.defaults(type, oid(owner)), oid(owner), call.env().catalog());
     }
 
     private static Iterator<@Nullable Object> explode(CallSite call, @Nullable Object acl) {

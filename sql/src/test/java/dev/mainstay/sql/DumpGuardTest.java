@@ -2,17 +2,17 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.BuiltInObjects;
-import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.session.SessionStartup;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// What pg_dump and pg_dumpall hear of privileges that the catalogs of PostgreSQL 15 cannot hold.
-class DumpWarningsTest {
+class DumpGuardTest {
+    private static final String OPENING = "SELECT pg_catalog.set_config('search_path', '', false);";
+    private static final String MEMBERSHIPS =
+            "SELECT ur.rolname AS role, um.rolname AS member, 1 FROM pg_authid ur, pg_authid um";
+
     private final MemoryServer server =
             new MemoryServer(new MemoryReplica().newTransactionManager());
 
@@ -30,24 +30,14 @@ class DumpWarningsTest {
         }
     }
 
-    private List<String> warningsFor(String program) {
+    private List<String> warningsFor(String program, String version, String... queries) {
         var client = new TextClient();
         try (var session = server.open(client)) {
-            var role =
-                    new Role(
-                            BuiltInObjects.SUPERUSER,
-                            "postgres",
-                            true,
-                            true,
-                            true,
-                            true,
-                            true,
-                            true,
-                            true,
-                            -1,
-                            null,
-                            null);
-            new SessionStartup(session).begin(role, Map.of("application_name", program));
+            session.settings().setDefault("application_name", program);
+            session.settings().setDefault("ha.postgres_version", version);
+            for (var query : queries) {
+                assertThat(client.ask(session, query)).doesNotContain("!");
+            }
         }
         return client.notices;
     }
@@ -57,21 +47,30 @@ class DumpWarningsTest {
         var acl = "select relacl[2] from pg_class where relname = 't'";
         ask("create role app; create table t (); grant all on t to app");
         assertThat(ask(acl)).startsWith("app=arwdDxt/postgres");
-        assertThat(warningsFor("pg_dump")).isEmpty();
+        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+        assertThat(warningsFor("pg_dump", "15", OPENING, OPENING))
+                .singleElement()
+                .asString()
+                .contains("GRANT ALL");
+        assertThat(warningsFor("pg_dump", "18", OPENING, OPENING)).isEmpty();
 
         ask("revoke all on t from app; grant select, maintain on t to app");
         assertThat(ask(acl)).startsWith("app=rm/postgres");
-        assertThat(warningsFor("pg_dump")).singleElement().asString().contains("MAINTAIN");
-        assertThat(warningsFor("psql")).isEmpty();
+        assertThat(warningsFor("nightly", "15", OPENING))
+                .singleElement()
+                .asString()
+                .contains("MAINTAIN");
+        assertThat(warningsFor("vacuumdb", "15", OPENING)).isEmpty();
+        assertThat(warningsFor("app", "15", "select 1", OPENING)).isEmpty();
     }
 
     @Test
     void aMembership_isNamed_ifItsOptionsAreNotTheDefaults() {
         ask("create role a; create role b; grant a to b with inherit true");
-        assertThat(warningsFor("pg_dumpall")).isEmpty();
+        assertThat(warningsFor("nightly", "15", MEMBERSHIPS)).isEmpty();
 
         ask("grant a to b with set false");
-        assertThat(warningsFor("pg_dumpall"))
+        assertThat(warningsFor("nightly", "15", MEMBERSHIPS))
                 .containsExactly(
                         "a dump of the roles lacks: GRANT a TO b WITH INHERIT true, SET false");
     }

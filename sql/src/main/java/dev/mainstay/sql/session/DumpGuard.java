@@ -1,0 +1,137 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.ServerVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/// Keeps a dump in the shape of PostgreSQL 15 from silently losing what [DumpLosses] lists. It
+/// recognizes pg_dump and pg_dumpall by their queries, because a user can give them any
+/// `application_name`. One instance per session.
+///
+/// pg_dump prints a warning only until it has sent its opening query, which pg_dump 18 sends twice.
+/// An error stops it at any time.
+final class DumpGuard {
+
+    private static final String OPENING = "SELECT pg_catalog.set_config('search_path', '', false);";
+
+    /// The other programs of PostgreSQL that begin with [#OPENING].
+    private static final Set<String> OTHER_PROGRAMS =
+            Set.of(
+                    "clusterdb",
+                    "createdb",
+                    "createuser",
+                    "dropdb",
+                    "dropuser",
+                    "pg_amcheck",
+                    "pg_dumpall",
+                    "pg_restore",
+                    "pg_rewind",
+                    "psql",
+                    "reindexdb",
+                    "vacuumdb",
+                    "vacuumlo");
+
+    /// The start of pg_dump's query for columns, and its list of the relations in the dump.
+    private static final String COLUMNS = "SELECT\na.attrelid,\na.attnum,\n";
+
+    private static final Pattern DUMPED =
+            Pattern.compile(
+                    "FROM unnest\\('\\{([\\d,]*)}'::pg_catalog\\.oid\\[]\\) AS src\\(tbloid\\)");
+
+    /// The start of pg_dumpall's query for memberships.
+    private static final String MEMBERSHIPS = "SELECT ur.rolname AS role, um.rolname AS member, ";
+
+    private static final String HINT =
+            "Dump with the programs of PostgreSQL 18 and PGOPTIONS='-c ha.postgres_version=18'.";
+
+    private static final int NAMED_OBJECTS_MAX = 20;
+
+    private final SessionContext context;
+
+    /// How many opening queries the session has sent, or -1 after any other query.
+    private int openings;
+
+    DumpGuard(SessionContext context) {
+        this.context = context;
+    }
+
+    /// Looks at a simple query before it runs. Throws 0A000 if it belongs to a dump that would
+    /// change or drop an object.
+    void check(String query) {
+        openings = openings >= 0 && query.equals(OPENING) ? openings + 1 : -1;
+        if (openings == 1 && mayBePgDump()) {
+            warn(DumpLosses::ofDatabase);
+        } else if (openings == 2 && mayBePgDump()) {
+            warn(DumpLosses::ofNewerProgram);
+        } else if (query.startsWith(MEMBERSHIPS)) {
+            warn(DumpLosses::ofRoles);
+        } else if (query.startsWith(COLUMNS) && isAt15()) {
+            checkObjects(query);
+        }
+    }
+
+    private boolean isAt15() {
+        return context.settings.version() == ServerVersion.V15;
+    }
+
+    private boolean mayBePgDump() {
+        return context.replication == null
+                && !OTHER_PROGRAMS.contains(context.settings.get("application_name"));
+    }
+
+    private void warn(Function<CatalogView, List<String>> losses) {
+        if (isAt15()) {
+            for (var loss : losses.apply(context.node.currentCatalog(context.databaseOid))) {
+                context.sendNotice(
+                        new Notice(
+                                Notice.Severity.WARNING,
+                                new SqlException(SqlState.WARNING, loss).withHint(HINT)));
+            }
+        }
+    }
+
+    private void checkObjects(String query) {
+        var list = DUMPED.matcher(query);
+        if (!list.find() || context.block.state() != TransactionBlock.State.OPEN) {
+            return;
+        }
+
+        var catalog = context.env.freshCatalog().ofSnapshot();
+        var dumped = new ArrayList<Relation>();
+        for (var oid : list.group(1).split(",", -1)) {
+            var relation =
+                    oid.isEmpty() || oid.length() > 10
+                            ? null
+                            : catalog.relation((int) Long.parseLong(oid));
+            if (relation != null) {
+                dumped.add(relation);
+            }
+        }
+        var changed = DumpLosses.changedObjects(catalog, dumped);
+        if (!changed.isEmpty()) {
+            throw SqlErrors.notSupported(
+                            "a dump in the shape of PostgreSQL 15 cannot hold "
+                                    + changed.getFirst())
+                    .withDetail(
+                            "It would change or drop: %s."
+                                    .formatted(
+                                            String.join(
+                                                    "; ",
+                                                    changed.subList(
+                                                            0,
+                                                            Math.min(
+                                                                    changed.size(),
+                                                                    NAMED_OBJECTS_MAX)))))
+                    .withHint(HINT);
+        }
+    }
+}

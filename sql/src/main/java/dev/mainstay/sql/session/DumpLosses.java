@@ -1,0 +1,79 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RoleMembership;
+import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Lists what a dump loses if the catalogs have the shape of PostgreSQL 15. [DumpGuard] reports it.
+/// Nothing that release 0.3 can store may be listed here.
+final class DumpLosses {
+
+    private DumpLosses() {}
+
+    /// Returns the objects that a dump of these relations would change or drop, such as `virtual
+    /// generated column a of table t`. Any of them fails the dump.
+    static List<String> changedObjects(CatalogView catalog, List<Relation> dumped) {
+        var changed = new ArrayList<String>();
+        return changed;
+    }
+
+    /// Returns a warning for each kind of name or privilege that a dump of the database lacks.
+    static List<String> ofDatabase(CatalogView catalog) {
+        var warnings = new ArrayList<String>();
+        if (grantedLetters(catalog).anyMatch(DumpLosses::showsMaintain)) {
+            warnings.add(
+                    "this database has grants of MAINTAIN, which only pg_dump 17 or later writes");
+        }
+        return warnings;
+    }
+
+    /// Returns what only pg_dump 18 loses. An older one writes GRANT ALL, which includes MAINTAIN.
+    static List<String> ofNewerProgram(CatalogView catalog) {
+        return grantedLetters(catalog).anyMatch(Privileges::hidesMaintain)
+                ? List.of("this dump lacks the privilege MAINTAIN that GRANT ALL has given")
+                : List.of();
+    }
+
+    /// Returns one warning for each membership whose options `pg_auth_members` cannot show.
+    static List<String> ofRoles(CatalogView catalog) {
+        var warnings = new ArrayList<String>();
+        for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
+            var membership = (RoleMembership) object;
+            var member = catalog.requireRole(membership.member());
+            boolean inherits = membership.inherits(catalog);
+            if (!membership.canSet() || inherits != member.inherits()) {
+                warnings.add(
+                        "a dump of the roles lacks: GRANT %s TO %s WITH INHERIT %s, SET %s"
+                                .formatted(
+                                        IdentifierQuoting.quote(
+                                                catalog.requireRole(membership.role()).name()),
+                                        IdentifierQuoting.quote(member.name()),
+                                        inherits,
+                                        membership.canSet()));
+            }
+        }
+        return warnings;
+    }
+
+    private static Stream<String> grantedLetters(CatalogView catalog) {
+        return Stream.of(CatalogPrefix.GRANTS, CatalogPrefix.DEFAULT_GRANTS)
+                .flatMap(kind -> catalog.objects(kind).stream())
+                .map(one ->
+                        one instanceof Grants grants ? grants.list() : ((DefaultGrants) one).list())
+                .flatMap(List::stream)
+                .map(Grants.Grant::privileges);
+    }
+
+    private static boolean showsMaintain(String letters) {
+        return AclPrivilege.MAINTAIN.isIn(letters) && !Privileges.hidesMaintain(letters);
+    }
+}
