@@ -531,7 +531,11 @@ public final class SqlEngine implements Engine {
 
     /// Executes VACUUM or ANALYZE: see [AnalyzeTables#run].
     private List<Relation> vacuum(SessionStmt.VacuumStmt statement, StatementContext work) {
-        return new AnalyzeTables(transactions, work, plan -> rows(plan, work))
+        return new AnalyzeTables(
+                        transactions,
+                        work,
+                        plan -> rows(plan, work),
+                        () -> execution(new @Nullable Object[0], work))
                 .run(statement, table -> relation(table.relation(), work));
     }
 

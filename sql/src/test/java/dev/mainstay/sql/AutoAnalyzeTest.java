@@ -147,6 +147,25 @@ class AutoAnalyzeTest {
     }
 
     @Test
+    void expressions_areComputed_butOneThatCallsAUsersFunctionKeepsItsNumbers() {
+        leader.ask(
+                "create table t as select 1 n; create function f(int) returns int immutable"
+                        + " language plpgsql as 'begin return $1; end'");
+        leader.ask(
+                "create statistics own on f(n) from t; create statistics plain on (n % 3),"
+                        + " upper(n::text) from t; analyze t");
+        leader.ask("insert into t select generate_series(1, 200)");
+        leader.round();
+        assertThat(
+                        leader.ask(
+                                "select most_common_vals::text from pg_stats_ext_exprs where expr"
+                                        + " like '%3)'"))
+                .startsWith("{1,2,0}");
+        assertThat(leader.ask("select n_distinct from pg_stats_ext_exprs where expr = 'f(n)'"))
+                .startsWith("-1\n");
+    }
+
+    @Test
     void aFewProbes_estimateALargerTable_withUnevenKeys() {
         leader.ask("create table t (k bigint primary key, half int, owner int)");
         leader.ask("insert into t select i * i, i / 4000, i / 4 from generate_series(0, 7999) i");

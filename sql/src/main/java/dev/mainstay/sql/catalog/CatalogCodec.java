@@ -82,24 +82,7 @@ public final class CatalogCodec {
                             .optional(m.inherit(), CatalogFieldWriter::flag)
                             .flag(!m.canSet());
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
-            case TableStatistics s ->
-                    to.number(s.relation())
-                            .number(s.rows())
-                            .number(s.analyzed())
-                            .list(s.columns(), CatalogCodec::statistics)
-                            .since(Feature.AUTO_ANALYZE)
-                            .number(s.storage())
-                            .number(s.autoAnalyzed())
-                            .number(s.autoCount())
-                            .list(
-                                    s.indexes(),
-                                    (sink, index) ->
-                                            sink.number(index.index())
-                                                    .list(
-                                                            index.expressions(),
-                                                            CatalogCodec::statistics))
-                            .since(Feature.EXTENDED_STATISTICS)
-                            .list(s.groups(), CatalogCodec::group);
+            case TableStatistics statistics -> StatisticsCodec.write(to, statistics);
             case Extension e ->
                     to.uses(
                                     Feature.EXTENSION_OBJECTS,
@@ -126,7 +109,7 @@ public final class CatalogCodec {
     }
 
     static TableStatistics decodeStatistics(byte[] value, int offset) {
-        return tableStatistics(fields(value, offset), true);
+        return StatisticsCodec.read(fields(value, offset), true);
     }
 
     private static CatalogFieldReader fields(byte[] value, int offset) {
@@ -180,7 +163,7 @@ public final class CatalogCodec {
                             !from.flag());
             case CatalogPrefix.ROLE_SETTINGS ->
                     new RoleSettings(from.number(), from.number(), from.texts());
-            case CatalogPrefix.STATISTICS -> tableStatistics(from, false);
+            case CatalogPrefix.STATISTICS -> StatisticsCodec.read(from, false);
             case CatalogPrefix.EXTENSION ->
                     new Extension(
                             Extension.fromStored(from.number()),
@@ -225,61 +208,6 @@ public final class CatalogCodec {
                                 Feature.NEWER_SQL,
                                 name.toLowerCase(Locale.ROOT).startsWith("ha.postgres_version")));
         return to.texts(values);
-    }
-
-    private static TableStatistics tableStatistics(CatalogFieldReader from, boolean isWhole) {
-        return new TableStatistics(
-                from.number(),
-                from.int64(),
-                from.int64(),
-                isWhole ? from.list(CatalogCodec::statistics) : from.skipList(),
-                from.number(),
-                from.int64(),
-                from.int64(),
-                isWhole ? from.list(CatalogCodec::indexStatistics) : from.skipList(),
-                isWhole ? from.list(CatalogCodec::group) : from.skipList());
-    }
-
-    private static void group(CatalogFieldWriter to, TableStatistics.Group group) {
-        to.number(group.statistics())
-                .numbers(group.columns())
-                .text(Double.toString(group.distinct()))
-                .list(group.dependencies(), (sink, value) -> sink.text(Double.toString(value)));
-    }
-
-    private static TableStatistics.Group group(CatalogFieldReader from) {
-        return new TableStatistics.Group(
-                from.number(),
-                from.numbers(),
-                Double.parseDouble(from.text()),
-                from.list(source -> Double.parseDouble(source.text())));
-    }
-
-    private static void statistics(CatalogFieldWriter to, TableStatistics.Column column) {
-        to.number(column.attribute())
-                .text(Double.toString(column.nullFraction()))
-                .number(column.width())
-                .text(Double.toString(column.distinct()))
-                .text(Double.toString(column.correlation()))
-                .list(column.common(), CatalogFieldWriter::text)
-                .list(column.frequencies(), (sink, value) -> sink.text(Double.toString(value)))
-                .list(column.histogram(), CatalogFieldWriter::text);
-    }
-
-    private static TableStatistics.Column statistics(CatalogFieldReader from) {
-        return new TableStatistics.Column(
-                from.number(),
-                Double.parseDouble(from.text()),
-                from.number(),
-                Double.parseDouble(from.text()),
-                Double.parseDouble(from.text()),
-                from.list(CatalogFieldReader::text),
-                from.list(source -> Double.parseDouble(source.text())),
-                from.list(CatalogFieldReader::text));
-    }
-
-    private static TableStatistics.OfIndex indexStatistics(CatalogFieldReader from) {
-        return new TableStatistics.OfIndex(from.number(), from.list(CatalogCodec::statistics));
     }
 
     private static void grant(CatalogFieldWriter to, Grants.Grant grant) {

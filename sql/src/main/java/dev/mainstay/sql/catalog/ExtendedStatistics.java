@@ -10,7 +10,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// A statistics object; a row of `pg_statistic_ext`. What ANALYZE computes for it lies in
-/// [TableStatistics#groups].
+/// [TableStatistics#objects].
 ///
 /// @param target that of SET STATISTICS, or -1
 /// @param columns attribute numbers, ascending

@@ -3,6 +3,7 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.StoredValue;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the statistics of columns from the store. They can be a thousand times as large as their
@@ -28,6 +29,13 @@ public final class StoredStatistics {
         }
         found = found != null ? found : whole(summary, transaction.getCommitted(key.bytes()));
         return found != null ? found : whole(summary, transaction.getNewest(key.bytes()));
+    }
+
+    /// Returns a table's newest statistics, also those of the running statement, or null.
+    public static @Nullable TableStatistics newest(int table, Transaction transaction) {
+        var key = CatalogKeys.object(CatalogPrefix.STATISTICS, table);
+        var row = transaction.getNewest(CatalogKeys.stored(transaction.databaseOid(), key).bytes());
+        return row == null ? null : CatalogCodec.decodeStatistics(row.value(), row.offset());
     }
 
     private static @Nullable TableStatistics whole(

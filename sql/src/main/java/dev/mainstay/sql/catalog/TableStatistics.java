@@ -1,16 +1,21 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The statistics that ANALYZE computed for a table. Values are stored as text.
 ///
+/// @param rows -1 if it is unknown
 /// @param analyzed when, in microseconds since 2000-01-01 UTC
-/// @param storage the storage number of the analyzed rows; 0 if it was not recorded
+/// @param storage the storage number of the analyzed rows; 0 if it was not recorded, and -1 if the
+///   statistics were restored and no ANALYZE has run
 /// @param autoAnalyzed when an automatic ANALYZE ran last, like `analyzed`; 0 if none did
 /// @param autoCount how many automatic runs there were
+@Copyable
 public record TableStatistics(
         int relation,
         long rows,
@@ -20,8 +25,8 @@ public record TableStatistics(
         long autoAnalyzed,
         long autoCount,
         List<OfIndex> indexes,
-        List<Group> groups)
-        implements CatalogObject {
+        List<OfObject> objects)
+        implements CatalogObject, TableStatisticsBuilder.With {
 
     public TableStatistics(int relation, long rows, long analyzed, List<Column> columns) {
         this(relation, rows, analyzed, columns, 0, 0, 0, List.of(), List.of());
@@ -41,7 +46,7 @@ public record TableStatistics(
                 isAutomatic ? analyzed : last,
                 isAutomatic ? count + 1 : count,
                 indexes,
-                groups);
+                objects);
     }
 
     /// Returns these statistics without those of columns and expressions. A catalog in memory has
@@ -68,28 +73,33 @@ public record TableStatistics(
                 .orElse(List.of());
     }
 
-    public TableStatistics with(List<OfIndex> others) {
-        return new TableStatistics(
-                relation,
-                rows,
-                analyzed,
-                columns,
-                storage,
-                autoAnalyzed,
-                autoCount,
-                others,
-                groups);
-    }
-
-    /// The statistics of two or more columns of an [ExtendedStatistics], taken together.
+    /// The statistics of an [ExtendedStatistics], whose keys are its columns and then its
+    /// expressions.
     ///
     /// @param statistics the oid of the statistics object
+    /// @param types the type of each key
+    /// @param expressions their `attribute` is the position among the keys, from 1
+    /// @param common the most common combinations of the keys' values, most frequent first
+    public record OfObject(
+            int statistics,
+            List<Integer> types,
+            List<Column> expressions,
+            List<Group> groups,
+            List<Combination> common) {}
+
+    /// @param values the value of each key; empty for NULL
+    /// @param baseFrequency what the frequency would be if the keys were independent
+    public record Combination(
+            List<Optional<String>> values, double frequency, double baseFrequency) {}
+
+    /// The statistics of two or more keys of an [ExtendedStatistics], taken together.
+    ///
+    /// @param keys ascending positions among the keys, from 0
     /// @param distinct the number of combinations of values; if negative, as a fraction of the
     ///   rows; 0 if it was not asked for
-    /// @param dependencies for each column, the share of the rows in which the other columns
-    ///   determine its value; empty if they were not asked for
-    public record Group(
-            int statistics, List<Integer> columns, double distinct, List<Double> dependencies) {}
+    /// @param dependencies for each key, the share of the rows in which the other keys determine
+    ///   its value; empty if they were not asked for
+    public record Group(List<Integer> keys, double distinct, List<Double> dependencies) {}
 
     /// The statistics of an index's expressions, whose `attribute` is their position in the index,
     /// from 1.
@@ -112,7 +122,16 @@ public record TableStatistics(
             double correlation,
             List<String> common,
             List<Double> frequencies,
-            List<String> histogram) {}
+            List<String> histogram) {
+
+        /// The correlation of restored statistics that have none. The planner takes it as 0.
+        public static final double NO_CORRELATION = -0.0;
+
+        public boolean hasCorrelation() {
+            return Double.compare(correlation, NO_CORRELATION) != 0
+                    && (correlation != 0 || !common.isEmpty() || !histogram.isEmpty());
+        }
+    }
 
     @Override
     public Key key() {

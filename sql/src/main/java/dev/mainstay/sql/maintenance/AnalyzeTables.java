@@ -18,6 +18,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.plan.TableSample;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Executes ANALYZE and VACUUM. VACUUM only checks, locks and counts, since the store removes old
 /// versions by itself.
@@ -60,11 +62,14 @@ public final class AnalyzeTables {
     private final StatementContext work;
     private final ReindexAndCluster upkeep;
     private final Function<Plan.Statement, Rows> runner;
+    private final Supplier<Execution> executions;
 
     public AnalyzeTables(
             TransactionManager transactions,
             StatementContext work,
-            Function<Plan.Statement, Rows> runner) {
+            Function<Plan.Statement, Rows> runner,
+            Supplier<Execution> executions) {
+        this.executions = executions;
         this.transactions = transactions;
         this.work = work;
         this.runner = runner;
@@ -165,22 +170,7 @@ public final class AnalyzeTables {
                 own.put(kind, activity.count(table.oid(), kind));
             }
             boolean isSampled = !hasWritten && isTooLargeToScan(table);
-            var statistics =
-                    isSampled
-                            ? sample(
-                                    transactions,
-                                    transaction,
-                                    table,
-                                    before,
-                                    work.env().statementMicros())
-                            : OwnRewrites.readNewest(table, transaction, () -> statistics(table))
-                                    .with(
-                                            expressions(
-                                                    transactions,
-                                                    transaction,
-                                                    table,
-                                                    before,
-                                                    false));
+            var statistics = statistics(table, before, isSampled);
             editor.put(
                     transactions.store().allows(Feature.AUTO_ANALYZE)
                             ? statistics.after(
@@ -195,6 +185,47 @@ public final class AnalyzeTables {
         transaction.nextCommand();
     }
 
+    /// The expressions of statistics objects run as the table's owner, like those of indexes.
+    private TableStatistics statistics(Relation table, CatalogView catalog, boolean isSampled) {
+        var found = new ArrayList<TableStatistics>(1);
+        Runnable compute =
+                () -> {
+                    var transaction = work.transaction();
+                    try (var execution = executions.get()) {
+                        var subjects =
+                                new StatisticsSubjects(table, catalog, false)
+                                        .compile(() -> execution);
+                        found.add(
+                                isSampled
+                                        ? sample(
+                                                transactions,
+                                                transaction,
+                                                table,
+                                                catalog,
+                                                subjects,
+                                                work.env().statementMicros())
+                                        : OwnRewrites.readNewest(
+                                                        table,
+                                                        transaction,
+                                                        () -> scan(table, subjects))
+                                                .withIndexes(
+                                                        expressions(
+                                                                transactions,
+                                                                transaction,
+                                                                table,
+                                                                catalog,
+                                                                false)));
+                    }
+                };
+        if (ExtendedStatistics.of(catalog, table.oid()).stream()
+                .allMatch(object -> object.expressions().isEmpty())) {
+            compute.run();
+        } else {
+            work.env().session().identity().runRestricted(table.owner(), compute);
+        }
+        return found.getFirst();
+    }
+
     /// A scan would read every large value, and a sample reads none.
     private boolean isTooLargeToScan(Relation table) {
         var sizes = work.env().engine().sizes();
@@ -207,12 +238,18 @@ public final class AnalyzeTables {
             Transaction transaction,
             Relation table,
             CatalogView catalog,
+            List<TableSample.Subject> subjects,
             long now) {
         var layout = new TableLayout(table, oid -> Objects.requireNonNull(catalog.type(oid)));
         var statistics =
                 RowSampler.statistics(
-                        transactions.store(), transaction.snapshots().view(), layout, catalog, now);
-        return statistics.with(expressions(transactions, transaction, table, catalog, true));
+                        transactions.store(),
+                        transaction.snapshots().view(),
+                        layout,
+                        catalog,
+                        subjects,
+                        now);
+        return statistics.withIndexes(expressions(transactions, transaction, table, catalog, true));
     }
 
     private static List<TableStatistics.OfIndex> expressions(
@@ -279,18 +316,14 @@ public final class AnalyzeTables {
         }
     }
 
-    private TableStatistics statistics(Relation table) {
+    private TableStatistics scan(Relation table, List<TableSample.Subject> subjects) {
         var columns = table.columns().stream().filter(column -> !column.isDropped()).toList();
         int[] attributes = columns.stream().mapToInt(Column::number).toArray();
         var types = new ArrayList<PgType>(attributes.length);
         var collations = CollationCatalog.of(work.env().catalog());
         columns.forEach(
                 column -> types.add(collations.collator(column).applyTo(type(column.type()))));
-        var sample =
-                new TableSample(
-                        types,
-                        attributes,
-                        ExtendedStatistics.of(work.env().catalog(), table.oid()));
+        var sample = new TableSample(types, attributes, subjects);
         var scan = new Plan.SeqScan(table, table.name(), attributes, null, NO_COST);
         var statement =
                 new Plan.Statement(

@@ -6,18 +6,26 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.ChangedDatabases;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.SessionCatalog;
+import dev.mainstay.sql.catalog.StoredStatistics;
+import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.execute.parallel.WorkerEnv;
 import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.table.TableLayout;
+import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
+import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Analyzes the tables that have changed enough, by the rules and settings of PostgreSQL's
 /// autovacuum. Every node counts the changes, and the leader analyzes. For one thread at a time.
@@ -174,6 +182,29 @@ public final class AutoAnalyze {
         return count;
     }
 
+    private TableStatistics sample(
+            Relation table, CatalogView catalog, Transaction transaction, long now) {
+
+        var subjects = new StatisticsSubjects(table, catalog, true);
+        var memory = new StatementMemory(0, Runtime.getRuntime().maxMemory() / 8);
+        // An environment that has refused one call refuses all, so each expression gets its own.
+        var compiled =
+                subjects.compile(() ->
+                        new Execution(
+                                new WorkerEnv(Formats.DEFAULT, now, catalog, () -> false),
+                                null,
+                                tables,
+                                new @Nullable Object[0],
+                                memory));
+        var summary = catalog.statistics(table.oid());
+        return subjects.withFormer(
+                AnalyzeTables.sample(transactions, transaction, table, catalog, compiled, now),
+                () ->
+                        summary == null
+                                ? null
+                                : StoredStatistics.read(summary, catalog, transaction));
+    }
+
     private void analyze(int databaseOid, int oid) {
         try (var internal = transactions.beginInternal(databaseOid, 0)) {
             var transaction = internal.transaction();
@@ -189,8 +220,7 @@ public final class AutoAnalyze {
                                 Objects.requireNonNull(transaction.getCommitted(descriptor))
                                         .revision());
                 long now = (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
-                var statistics =
-                        AnalyzeTables.sample(transactions, transaction, table, catalog, now);
+                var statistics = sample(table, catalog, transaction, now);
                 new CatalogEditor(transactions, transaction, session, catalog)
                         .put(statistics.after(catalog.statistics(oid), table.storage(), true));
             }

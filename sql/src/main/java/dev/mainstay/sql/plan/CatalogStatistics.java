@@ -7,12 +7,14 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Collator;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -63,17 +65,65 @@ public final class CatalogStatistics implements Statistics {
             known = new Decoded(summary, table.version(), read(stored, table));
             decoded.put(key, known);
         }
-        return known.table().groups().isEmpty() ? known.table() : withoutDropped(known.table());
+        return known.table().objects().isEmpty() ? known.table() : withoutDropped(known.table());
     }
 
-    /// The groups of a dropped statistics object stay stored until the next ANALYZE.
+    /// The statistics of a dropped object stay stored until the next ANALYZE.
     private Table withoutDropped(Table table) {
-        var groups =
-                table.groups().stream()
-                        .filter(group ->
-                                ExtendedStatistics.find(catalog, group.statistics()) != null)
-                        .toList();
-        return new Table(table.rows(), table.columns(), table.expressions(), groups);
+        var objects = new ArrayList<Extended>();
+        for (var known : table.objects()) {
+            // A rename changes the text of the expressions.
+            var definition = ExtendedStatistics.find(catalog, known.definition().oid());
+            if (definition != null) {
+                objects.add(
+                        new Extended(
+                                definition,
+                                known.types(),
+                                known.expressions(),
+                                known.groups(),
+                                known.common()));
+            }
+        }
+        return new Table(table.rows(), table.columns(), table.expressions(), objects);
+    }
+
+    private @Nullable Extended read(TableStatistics.OfObject stored) {
+        var definition = ExtendedStatistics.find(catalog, stored.statistics());
+        if (definition == null
+                || stored.types().stream().anyMatch(oid -> catalog.type(oid) == null)) {
+            return null;
+        }
+        var collations = CollationCatalog.of(catalog);
+        var expressions = new ArrayList<Column>();
+        for (var found : stored.expressions()) {
+            int type = stored.types().get(found.attribute() - 1);
+            var column = read(found, type, collations.collator(type, collations.ofType(type)));
+            if (column == null) {
+                return null;
+            }
+            expressions.add(column);
+        }
+        try {
+            var common = stored.common().stream().map(one -> read(one, stored.types())).toList();
+            return new Extended(definition, stored.types(), expressions, stored.groups(), common);
+        } catch (SqlException _) {
+            // An enum's label has changed since ANALYZE.
+            return null;
+        }
+    }
+
+    private Combination read(TableStatistics.Combination stored, List<Integer> types) {
+        var values = new ArrayList<Expr.Const>();
+        for (var text : stored.values()) {
+            int type = types.get(values.size());
+            values.add(
+                    new Expr.Const(
+                            type,
+                            -1,
+                            text.isEmpty() ? null : values(List.of(text.get()), type).getFirst(),
+                            0));
+        }
+        return new Combination(values, stored.frequency(), stored.baseFrequency());
     }
 
     private Table read(TableStatistics stored, Relation table) {
@@ -110,7 +160,8 @@ public final class CatalogStatistics implements Statistics {
                 }
             }
         }
-        return new Table(stored.rows(), columns, expressions, stored.groups());
+        var objects = stored.objects().stream().map(this::read).filter(Objects::nonNull).toList();
+        return new Table(stored.rows(), columns, expressions, objects);
     }
 
     private @Nullable Column read(TableStatistics.Column column, int type, Collator collator) {

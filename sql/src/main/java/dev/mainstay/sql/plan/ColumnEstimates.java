@@ -11,6 +11,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Zone;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class ColumnEstimates {
     private final QueryLevel level;
     final SampledSelectivity sampled;
     final TokenSelectivity tokens;
+    final CombinationEstimates combinations;
 
     /// The number of distinct values that is assumed for each expression of an index.
     private final Map<Expr, Double> indexed = new HashMap<>();
@@ -39,13 +41,11 @@ final class ColumnEstimates {
         this.level = level;
         sampled = new SampledSelectivity(level.planning.context, this::column);
         tokens = new TokenSelectivity(level.planning.context);
+        combinations = new CombinationEstimates(level.planning.context);
     }
 
-    /// Returns the statistics of a column's table if they have groups of columns, else null.
-    Statistics.@Nullable Table grouped(Expr.Var column) {
-        var relation = level.childStatistics.containsKey(column.entry()) ? null : relation(column);
-        var known = relation == null ? null : level.planning.context.statistics(relation);
-        return known == null || known.groups().isEmpty() ? null : known;
+    List<GroupEstimates.Keyed> statisticsObjects() {
+        return level.statisticsObjects;
     }
 
     private @Nullable Relation relation(Expr.Var column) {
@@ -122,7 +122,7 @@ final class ColumnEstimates {
         }
     }
 
-    private static double distinct(Statistics.Column known, double rows) {
+    static double distinct(Statistics.Column known, double rows) {
         return Math.max(1, known.distinct() > 0 ? known.distinct() : -known.distinct() * rows);
     }
 

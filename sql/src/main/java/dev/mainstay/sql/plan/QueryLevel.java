@@ -63,6 +63,9 @@ final class QueryLevel {
     /// The statistics of the expressions that the indexes of the level's tables have.
     final Map<Expr, Statistics.Column> expressionStatistics = new HashMap<>();
 
+    /// The statistics objects of the level's tables.
+    final List<GroupEstimates.Keyed> statisticsObjects = new ArrayList<>(0);
+
     /// By entry, the statistics of a parent's children, or of the one child that is being planned.
     final Map<Integer, Statistics.Table> childStatistics = new HashMap<>();
 

@@ -8,6 +8,7 @@ import dev.mainstay.sql.query.RowCompareKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,16 @@ final class Selectivity {
     }
 
     double of(List<Expr> conditions) {
+        if (estimates.statisticsObjects().isEmpty()) {
+            return independent(conditions);
+        }
+        var rest = new ArrayList<>(conditions);
+        return estimates.combinations.take(rest, estimates.statisticsObjects(), this::independent)
+                * independent(rest)
+                * GroupEstimates.correction(rest, estimates, this);
+    }
+
+    private double independent(List<Expr> conditions) {
         var firsts = new HashMap<Bound, Integer>();
         for (int i = 0; i < conditions.size(); i++) {
             var bound = bound(conditions.get(i));
@@ -61,9 +72,7 @@ final class Selectivity {
                 part *= between(conditions.get(i), conditions.get(other));
             }
         }
-        return conditions.size() < 2
-                ? part
-                : part * GroupEstimates.correction(conditions, estimates, this);
+        return part;
     }
 
     private double between(Expr one, Expr other) {

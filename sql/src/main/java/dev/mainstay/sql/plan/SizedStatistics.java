@@ -60,8 +60,11 @@ public final class SizedStatistics implements Statistics {
             // A plan outlives the first rows: a small table may be a large one soon.
             return rows > ColumnEstimates.DEFAULT_ROWS ? new Table(rows, List.of()) : null;
         }
+        if (known.rows() < 0) {
+            rows = Math.max(rows, ColumnEstimates.DEFAULT_ROWS);
+        }
         return rows > ERROR_FACTOR * known.rows()
-                ? new Table(rows, known.columns(), known.expressions(), known.groups())
+                ? new Table(rows, known.columns(), known.expressions(), known.objects())
                 : known;
     }
 }

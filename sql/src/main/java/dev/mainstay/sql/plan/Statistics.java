@@ -1,6 +1,8 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Collator;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +19,12 @@ public interface Statistics {
 
     /// @param columns indexed by attribute number − 1; null where nothing is known
     /// @param expressions the statistics of indexed expressions
-    /// @param groups the statistics of columns taken together
+    /// @param objects the statistics that CREATE STATISTICS has asked for
     record Table(
             double rows,
             List<@Nullable Column> columns,
             Map<IndexPart, Column> expressions,
-            List<TableStatistics.Group> groups) {
+            List<Extended> objects) {
         public Table(
                 double rows, List<@Nullable Column> columns, Map<IndexPart, Column> expressions) {
             this(rows, columns, expressions, List.of());
@@ -36,6 +38,19 @@ public interface Statistics {
             return attribute > 0 && attribute <= columns.size() ? columns.get(attribute - 1) : null;
         }
     }
+
+    /// The decoded [TableStatistics.OfObject].
+    ///
+    /// @param expressions the statistics of each of the definition's expressions
+    record Extended(
+            ExtendedStatistics definition,
+            List<Integer> types,
+            List<Column> expressions,
+            List<TableStatistics.Group> groups,
+            List<Combination> common) {}
+
+    /// The decoded [TableStatistics.Combination].
+    record Combination(List<Expr.Const> values, double frequency, double baseFrequency) {}
 
     /// @param position counts from 0
     record IndexPart(int index, int position) {

@@ -29,6 +29,7 @@ final class TablePaths {
 
     void find(BaseTable table, Relation relation) {
         var filters = BaseTable.expressions(table.filters);
+        GroupEstimates.note(table, relation);
         var keys = indexes(table, relation);
         table.unfilteredRows = ColumnEstimates.rows(graph.level.planning.context, relation);
         table.rows = Math.max(1, table.unfilteredRows * selectivity.of(filters));

@@ -18,5 +18,6 @@ public record SessionServices(
         MemberSettings memberSettings,
         LargeObjectHost largeObjects,
         CursorPositions cursors,
+        StatisticsEditor statistics,
         RetryLog retries,
         Progress progress) {}

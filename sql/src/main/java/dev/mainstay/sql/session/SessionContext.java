@@ -160,6 +160,7 @@ public final class SessionContext {
                         new AlterNode(this),
                         new SessionLargeObjects(this),
                         new SessionCursorPositions(this),
+                        new SessionStatisticsEditor(this),
                         attempt,
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);

@@ -75,7 +75,7 @@ final class StatisticRows implements SystemScan.Table {
             SystemScan request, int relation, int typeOid, TableStatistics.Column found) {
         boolean hasCommon = !found.common().isEmpty();
         boolean hasHistogram = !found.histogram().isEmpty();
-        boolean hasOrder = hasCommon || hasHistogram;
+        boolean hasOrder = found.hasCorrelation();
         var cells =
                 new SystemRowBuilder(31)
                         .oid(relation)
@@ -109,7 +109,7 @@ final class StatisticRows implements SystemScan.Table {
         }
     }
 
-    private static @Nullable PgArray reals(List<Double> values) {
+    static @Nullable PgArray reals(List<Double> values) {
         return values.isEmpty()
                 ? null
                 : SystemRowBuilder.array(Oids.FLOAT4, values, Double::floatValue);

@@ -93,6 +93,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_settings", ServerTables::settings);
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
         tables.put("pg_timezone_names", ServerTables::timeZones);
+        ExtendedStatisticsData.addTo(tables);
         PublicationTables.addTo(tables);
         TextSearchTables.addTo(tables);
         ClusterTables.addTo(tables);

@@ -3,7 +3,6 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Column;
-import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.plan.TableSample;
@@ -77,17 +76,11 @@ public final class RowSampler {
             ReadView view,
             TableLayout layout,
             CatalogView catalog,
+            List<TableSample.Subject> subjects,
             long now) {
         var collations = CollationCatalog.of(catalog);
         return statistics(
-                store,
-                view,
-                layout,
-                collations::collator,
-                ExtendedStatistics.of(catalog, layout.table().oid()),
-                now,
-                WHOLE_ROWS_MAX,
-                PROBES);
+                store, view, layout, collations::collator, subjects, now, WHOLE_ROWS_MAX, PROBES);
     }
 
     /// @param wholeMax the most rows of a table that is read whole
@@ -97,7 +90,7 @@ public final class RowSampler {
             ReadView view,
             TableLayout layout,
             Function<Column, Collator> collators,
-            List<ExtendedStatistics> objects,
+            List<TableSample.Subject> subjects,
             long now,
             int wholeMax,
             int probes) {
@@ -112,7 +105,7 @@ public final class RowSampler {
                         .mapToObj(n ->
                                 collators.apply(table.column(n)).applyTo(layout.types().get(n - 1)))
                         .toList();
-        var sample = new TableSample(types, attributes, objects);
+        var sample = new TableSample(types, attributes, subjects);
         @Nullable Object[] values = new @Nullable Object[attributes.length];
         BiConsumer<byte[], byte[]> add =
                 (key, record) -> {

@@ -90,7 +90,7 @@ public final class StoredSizes implements TableSizes {
         var activity = env.engine().activity();
         var analyzed = env.catalog().statistics(table.oid());
         long counted =
-                (analyzed == null ? 0 : analyzed.rows())
+                (analyzed == null ? 0 : Math.max(0, analyzed.rows()))
                         + activity.countSince(table.oid(), Kind.INSERTED, Event.ANALYZE)
                         - activity.countSince(table.oid(), Kind.DELETED, Event.ANALYZE);
         long bySize = (long) pages(prefix) * PAGE_BYTES / (sample.bytes / sample.rows);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// What a function gets for its session while it runs in a [RangeRun]: only values that do not
 /// change during the statement. Any other request abandons the range, which the session's thread
 /// then runs itself. So no list of functions has to be right for a parallel scan to be safe.
-final class WorkerEnv implements Env {
+public final class WorkerEnv implements Env {
 
     private final Formats formats;
     private final long statementMicros;
@@ -31,7 +31,7 @@ final class WorkerEnv implements Env {
     private boolean isAbandoned;
 
     /// @param isUnwanted returns true once nobody needs the range's rows
-    WorkerEnv(
+    public WorkerEnv(
             Formats formats,
             long statementMicros,
             CatalogView catalog,

@@ -27,6 +27,7 @@ public final class CatalogFunctions {
         SequenceQueries.register(builtins);
         SizeFunctions.register(builtins);
         StatisticsFunctions.register(builtins);
+        StatisticsImport.register(builtins);
         SubscriptionFunctions.register(builtins);
         VisibilityFunctions.register(builtins);
         UpdatabilityFunctions.register(builtins);

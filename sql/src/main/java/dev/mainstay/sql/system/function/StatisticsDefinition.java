@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.ExtendedStatistics.Kind;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.sql.system.ExtendedStatisticsData;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -24,6 +25,10 @@ record StatisticsDefinition(
         CatalogView catalog, StoredSqlDisplay texts, ExtendedStatistics object, Relation table) {
 
     static void register(Builtins builtins) {
+        ViewFunctions.add(
+                builtins,
+                "pg_mcv_list_items",
+                (_, a) -> ExtendedStatisticsData.items((String) Objects.requireNonNull(a[0])));
         register(builtins, "pg_get_statisticsobjdef", StatisticsDefinition::statement);
         register(builtins, "pg_get_statisticsobjdef_columns", StatisticsDefinition::keys);
         register(
