@@ -61,6 +61,14 @@ class SubscriptionSessionTest {
 
         @Override
         public void dropSlot(Subscription subscription) {}
+
+        @Override
+        public void alterSlot(Subscription subscription) {}
+
+        @Override
+        public boolean republishes(Subscription subscription) {
+            return false;
+        }
     }
 
     @BeforeEach
@@ -115,6 +123,51 @@ class SubscriptionSessionTest {
         assertThatThrownBy(work::run)
                 .isInstanceOfSatisfying(
                         SqlException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @Test
+    void aConsumerOfLocalChanges_getsNothingThatAWorkerHasApplied() {
+        ask("create publication everything for all tables");
+        ask("select pg_create_logical_replication_slot('o', 'pgoutput')");
+        var worker = startWorker();
+        insert(worker, COPY_LSN, "2", "2");
+        worker.commit(COPY_LSN + 1);
+        ask("insert into t values (3, 3)");
+
+        var inserts =
+                "select count(*) from pg_logical_slot_peek_binary_changes('o', null, null,"
+                    + " 'proto_version', '4', 'publication_names', 'everything', 'origin', '%s')"
+                    + " where get_byte(data, 0) = 73";
+        assertThat(ask(inserts.formatted("any"))).isEqualTo("2");
+        assertThat(ask(inserts.formatted("none"))).isEqualTo("1");
+    }
+
+    @Test
+    void
+            withoutRunAsOwner_triggersRunAsTheTablesOwner_whomTheSubscriptionsOwnerMustBeAbleToBecome() {
+        ask("create role keeper; create role feeder; alter table t owner to keeper");
+        ask(
+                "create function who() returns trigger language plpgsql as $$ begin new.v ="
+                        + " (current_user = 'keeper')::int; return new; end $$");
+        ask(
+                "create trigger who before insert on t for each row execute function who(); alter"
+                        + " table t enable always trigger who");
+        var first = startWorker();
+        insert(first, COPY_LSN, "2", "9");
+        first.commit(COPY_LSN + 1);
+        ask(
+                "alter subscription s set (run_as_owner = false); alter subscription s owner to"
+                        + " feeder");
+        assertFails("42501", () -> insert(startWorker(), COPY_LSN + 1, "3", "9"));
+
+        ask("grant keeper to feeder with inherit false");
+        var second = startWorker();
+        insert(second, COPY_LSN + 1, "3", "9");
+        second.commit(COPY_LSN + 2);
+        assertThat(rows()).isEqualTo("1=1 2=0 3=1");
+        second.truncate(List.of(REMOTE), false, COPY_LSN + 2);
+        second.commit(COPY_LSN + 3);
+        assertThat(ask("select count(*) from t")).isEqualTo("0");
     }
 
     @Test

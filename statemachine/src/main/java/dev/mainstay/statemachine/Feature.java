@@ -138,6 +138,10 @@ public enum Feature {
     /// A subscription stores that its tables mirror the publisher's.
     MIRROR_SUBSCRIPTIONS(4, "a subscription with mirror = true"),
 
+    /// The options of publications, subscriptions and slots that PostgreSQL 16 to 18 have added, a
+    /// subscription whose owner is no superuser, and the origin of a logged transaction.
+    NEWER_REPLICATION(4, "a replication option of PostgreSQL 16 or later"),
+
     /// A subscription stores the publisher's LSN at which its worker stops.
     SUBSCRIPTION_LIMITS(4, "a subscription with upto_lsn"),
 

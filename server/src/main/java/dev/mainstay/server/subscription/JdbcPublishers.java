@@ -33,6 +33,23 @@ public final class JdbcPublishers implements Publishers {
     }
 
     @Override
+    public void alterSlot(Subscription subscription) {
+        try (var publisher = await(() -> new PublisherConnection(subscription))) {
+            await(() -> {
+                publisher.alterSlot();
+                return subscription;
+            });
+        }
+    }
+
+    @Override
+    public boolean republishes(Subscription subscription) {
+        try (var publisher = await(() -> new PublisherConnection(subscription))) {
+            return await(publisher::republishes);
+        }
+    }
+
+    @Override
     public void dropSlot(Subscription subscription) {
         var slot = Objects.requireNonNull(subscription.slot());
         var what =

@@ -46,6 +46,11 @@ final class PublisherConnection implements AutoCloseable {
             "SELECT set_config('transaction_timeout', '0', false)"
                     + " WHERE current_setting('transaction_timeout', true) IS NOT NULL";
 
+    /// Mainstay lists the generated columns that it sends only in the catalogs of version 18.
+    private static final String NEWER_CATALOGS =
+            "SELECT pg_catalog.set_config(name, '18', false) FROM pg_catalog.pg_settings WHERE name"
+                    + " = 'ha.postgres_version'";
+
     /// Has `money` printed as it is read here. A currency without two decimal places keeps its
     /// form, because an amount of 100 yen would otherwise arrive as 1.00.
     private static final String PLAIN_MONEY =
@@ -66,15 +71,20 @@ final class PublisherConnection implements AutoCloseable {
     PublisherConnection(Subscription subscription, String what) {
         this.subscription = subscription;
         try {
+            var info = ConnInfo.parse(subscription.connInfo());
             connection =
-                    SourceConnector.open(
-                            ConnInfo.parse(subscription.connInfo()), subscription.name(), true);
+                    subscription.requiresPassword()
+                            ? SourceConnector.openWithPassword(info, subscription.name())
+                            : SourceConnector.open(info, subscription.name(), true);
         } catch (SqlException e) {
             throw new SqlException(e.state(), what + ": " + e.getMessage(), e.fields());
         }
         try {
             driver = connection.unwrap(PGConnection.class);
-            version = connection.getMetaData().getDatabaseMajorVersion();
+            version =
+                    query(NEWER_CATALOGS).isEmpty()
+                            ? connection.getMetaData().getDatabaseMajorVersion()
+                            : 18;
             if (version < OLDEST_VERSION) {
                 throw new SQLException(
                         "the publisher runs PostgreSQL %d, and must run %d or newer"
@@ -157,15 +167,37 @@ final class PublisherConnection implements AutoCloseable {
     ///   transaction
     long createSlot(String name, boolean isForCopy) {
         var command =
-                "CREATE_REPLICATION_SLOT %s %sLOGICAL pgoutput (SNAPSHOT '%s')"
+                "CREATE_REPLICATION_SLOT %s %sLOGICAL pgoutput (SNAPSHOT '%s'%s)"
                         .formatted(
                                 identifier(name),
                                 isForCopy ? "TEMPORARY " : "",
-                                isForCopy ? "use" : "nothing");
+                                isForCopy ? "use" : "nothing",
+                                !isForCopy && subscription.newer().isFailover()
+                                        ? ", FAILOVER"
+                                        : "");
         return lsn(
                 query("could not create replication slot \"" + name + "\"", command)
                         .getFirst()
                         .get(1));
+    }
+
+    void alterSlot() {
+        query(
+                "could not alter replication slot \"" + slot() + "\"",
+                "ALTER_REPLICATION_SLOT %s (FAILOVER %s)"
+                        .formatted(identifier(slot()), subscription.newer().isFailover()));
+    }
+
+    boolean republishes() {
+        return !query(
+                        "could not receive list of replicated tables from the publisher",
+                        "SELECT 1 FROM pg_catalog.pg_publication p,"
+                                + " pg_catalog.pg_get_publication_tables(p.pubname) t,"
+                                + " pg_catalog.pg_subscription_rel s WHERE s.srrelid = t.relid AND"
+                                + " p.pubname IN ("
+                                + publications()
+                                + ") LIMIT 1")
+                .isEmpty();
     }
 
     void dropSlot(String name) {
@@ -228,13 +260,14 @@ final class PublisherConnection implements AutoCloseable {
                         .map(PublisherConnection::identifier)
                         .collect(Collectors.joining(","));
         var command =
-                "START_REPLICATION SLOT %s LOGICAL %s (proto_version %s, publication_names '%s'%s)"
+                "START_REPLICATION SLOT %s LOGICAL %s (proto_version %s, publication_names '%s'%s%s)"
                         .formatted(
                                 identifier(slot()),
                                 LsnText.of(position),
                                 options.isStreaming() ? "'2', streaming 'on'" : "'1'",
                                 names.replace("'", "''"),
-                                options.isBinary() ? ", binary 'true'" : "");
+                                options.isBinary() ? ", binary 'true'" : "",
+                                subscription.newer().isLocalOnly() ? ", origin 'none'" : "");
         try {
             return driver.getCopyAPI().copyDual(command);
         } catch (SQLException e) {

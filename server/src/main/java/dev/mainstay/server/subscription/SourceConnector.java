@@ -48,7 +48,18 @@ public final class SourceConnector {
     /// @param applicationName unless the connection string has one
     /// @param isReplication whether the connection also takes the commands of logical replication
     public static Connection open(ConnInfo info, String applicationName, boolean isReplication) {
-        var properties = properties(info, applicationName, isReplication);
+        return open(info, properties(info, applicationName, isReplication));
+    }
+
+    /// Opens a replication connection, and fails unless the server asks for the string's password.
+    static Connection openWithPassword(ConnInfo info, String applicationName) {
+        info.checkHasPassword();
+        var properties = properties(info, applicationName, true);
+        properties.setProperty("requireAuth", "password,md5,scram-sha-256");
+        return open(info, properties);
+    }
+
+    private static Connection open(ConnInfo info, Properties properties) {
         var wanted = info.get("target_session_attrs", "any");
         var failures = new ArrayList<String>();
         for (var kind :

@@ -200,7 +200,7 @@ final class SubscriptionWorker {
 
     private PublisherConnection connect(SubscriptionSession local) {
         disconnect();
-        var opened = new PublisherConnection(subscription);
+        var opened = new PublisherConnection(subscription.forConnection(sessions.currentCatalog()));
         publisher = opened;
         if (isStopped()) {
             throw stopped();

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isViaRoot `publish_via_partition_root`: whether the changes of partitions are published
 ///   as those of the highest table that the publication covers
+/// @param hasGenerated whether tables without a column list send their stored generated columns
 public record Publication(
         int oid,
         String name,
         int owner,
         boolean isForAllTables,
         Set<Action> actions,
-        boolean isViaRoot)
+        boolean isViaRoot,
+        boolean hasGenerated)
         implements CatalogObject {
     /// A kind of change that the option `publish` can name.
     public enum Action {
@@ -70,7 +72,8 @@ public record Publication(
     }
 
     public Publication with(String newName, int newOwner) {
-        return new Publication(oid, newName, newOwner, isForAllTables, actions, isViaRoot);
+        return new Publication(
+                oid, newName, newOwner, isForAllTables, actions, isViaRoot, hasGenerated);
     }
 
     /// Returns the tables and schemas that the publication lists, oldest first.

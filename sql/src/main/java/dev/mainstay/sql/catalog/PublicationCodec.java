@@ -21,12 +21,20 @@ final class PublicationCodec {
                 .number(publication.owner())
                 .flag(publication.isForAllTables());
         STORED_ACTIONS.forEach(action -> to.flag(publication.actions().contains(action)));
-        to.flag(publication.isViaRoot());
+        to.flag(publication.isViaRoot())
+                .since(Feature.NEWER_REPLICATION)
+                .flag(publication.hasGenerated());
     }
 
     static Publication readPublication(CatalogFieldReader from) {
         return new Publication(
-                from.number(), from.text(), from.number(), from.flag(), actions(from), from.flag());
+                from.number(),
+                from.text(),
+                from.number(),
+                from.flag(),
+                actions(from),
+                from.flag(),
+                from.flag());
     }
 
     private static Set<Action> actions(CatalogFieldReader from) {

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a subscriber to some publications receives of one table, as pgoutput's `RelationSyncEntry`.
 ///
-/// @param columns the columns to send, in the order that `target` has; never dropped or generated
-///   ones
+/// @param columns the columns to send, in the order that `target` has; never dropped ones
 /// @param rowFilters for each action the conditions, as stored SQL, of which a row must meet one.
 ///   An action without an entry sends all rows
 /// @param identityColumns the attribute numbers of the replica identity, ascending
@@ -79,7 +78,8 @@ public record PublishedTable(
         return member != null && !member.columns().isEmpty()
                 ? member.columns().stream().map(table::column).toList()
                 : table.columns().stream()
-                        .filter(column -> !column.isDropped() && !column.isGenerated())
+                        .filter(column -> !column.isDropped())
+                        .filter(column -> !column.isGenerated() || publication.hasGenerated())
                         .toList();
     }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slot the replication slot at the publisher; null for NONE
 /// @param cluster the id of the cluster that has created or last enabled it
 /// @param version grows with each ALTER SUBSCRIPTION, so that the worker restarts
+@Copyable
 public record Subscription(
         int oid,
         int database,
@@ -22,8 +25,9 @@ public record Subscription(
         List<String> publications,
         Options options,
         long cluster,
-        long version)
-        implements CatalogObject {
+        long version,
+        NewerOptions newer)
+        implements CatalogObject, SubscriptionBuilder.With {
 
     /// Says why an enabled subscription has no worker; see [#isEnabledIn].
     public static final String RESTORED =
@@ -49,6 +53,49 @@ public record Subscription(
         public boolean stopsAt(long lsn) {
             return uptoLsn != 0 && Long.compareUnsigned(lsn, uptoLsn) >= 0;
         }
+    }
+
+    /// The options of PostgreSQL 16 to 18.
+    ///
+    /// @param isLocalOnly `origin = none`
+    /// @param runsAsTableOwner `run_as_owner = false`
+    /// @param requiresPassword null as long as only superusers were made the owner. As in
+    ///   PostgreSQL 15, such a subscription needs no password after its owner has lost that
+    ///   attribute
+    public record NewerOptions(
+            boolean isParallel,
+            boolean isLocalOnly,
+            boolean isFailover,
+            boolean runsAsTableOwner,
+            @Nullable Boolean requiresPassword) {
+
+        public static final NewerOptions NONE = new NewerOptions(false, false, false, false, null);
+
+        public NewerOptions requiringPassword(@Nullable Boolean isRequired) {
+            return new NewerOptions(
+                    isParallel, isLocalOnly, isFailover, runsAsTableOwner, isRequired);
+        }
+    }
+
+    /// Reads the option `origin`, and returns whether it is `none`.
+    public static boolean isLocalOnly(String origin) {
+        if (!origin.equalsIgnoreCase("any") && !origin.equalsIgnoreCase("none")) {
+            throw SqlErrors.invalidParameter("unrecognized origin value: \"" + origin + "\"");
+        }
+        return origin.equalsIgnoreCase("none");
+    }
+
+    /// Returns the subscription as it connects to its publisher: a superuser needs no password.
+    public Subscription forConnection(CatalogView catalog) {
+        var role = catalog.role(owner);
+        return role != null && role.isSuperuser()
+                ? withNewer(newer.requiringPassword(false))
+                : this;
+    }
+
+    /// Returns whether the publisher must ask for a password. Call it on [#forConnection].
+    public boolean requiresPassword() {
+        return Boolean.TRUE.equals(newer.requiresPassword);
     }
 
     public Subscription {

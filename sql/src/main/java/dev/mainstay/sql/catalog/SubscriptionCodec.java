@@ -8,6 +8,7 @@ final class SubscriptionCodec {
 
     static void write(CatalogFieldWriter to, Subscription subscription) {
         var options = subscription.options();
+        var newer = subscription.newer();
         to.uses(Feature.LOGICAL_REPLICATION, true)
                 .number(subscription.oid())
                 .number(subscription.database())
@@ -26,7 +27,13 @@ final class SubscriptionCodec {
                 .since(Feature.MIRROR_SUBSCRIPTIONS)
                 .flag(options.isMirror())
                 .since(Feature.SUBSCRIPTION_LIMITS)
-                .number(options.uptoLsn());
+                .number(options.uptoLsn())
+                .since(Feature.NEWER_REPLICATION)
+                .flag(newer.isParallel())
+                .flag(newer.isLocalOnly())
+                .flag(newer.isFailover())
+                .flag(newer.runsAsTableOwner())
+                .optional(newer.requiresPassword(), CatalogFieldWriter::flag);
     }
 
     static Subscription read(CatalogFieldReader from) {
@@ -63,6 +70,12 @@ final class SubscriptionCodec {
                 publications,
                 options,
                 cluster,
-                version);
+                version,
+                new Subscription.NewerOptions(
+                        from.flag(),
+                        from.flag(),
+                        from.flag(),
+                        from.flag(),
+                        from.optional(CatalogFieldReader::flag)));
     }
 }

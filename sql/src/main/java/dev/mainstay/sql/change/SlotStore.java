@@ -134,6 +134,16 @@ public final class SlotStore {
         }
     }
 
+    public void redefine(Definition changed) {
+        change((transaction, view) -> {
+            var slot = StoredSlot.find(view, changed.name());
+            // A slot that is stored after a fork counts as checked against it.
+            var _ = slot.checkForks(view, 0);
+            transaction.put(slot.key(), slot.with(changed).value());
+            return slot;
+        });
+    }
+
     public void drop(String name) {
         change((transaction, view) -> {
             transaction.delete(StoredSlot.find(view, name).key());

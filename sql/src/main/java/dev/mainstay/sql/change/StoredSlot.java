@@ -52,6 +52,7 @@ public record StoredSlot(
     private static final int TEMPORARY = 1;
     private static final int TWO_PHASE = 2;
     private static final int STREAMED = 4;
+    private static final int FAILOVER = 8;
 
     /// The most transactions that [#settled] passes.
     private static final int SETTLE_MAX = 200;
@@ -96,7 +97,12 @@ public record StoredSlot(
         var plugin = database == 0 ? null : value.text();
         var definition =
                 new ReplicationSlots.Definition(
-                        name, plugin, database, (flags & TEMPORARY) != 0, (flags & TWO_PHASE) != 0);
+                        name,
+                        plugin,
+                        database,
+                        (flags & TEMPORARY) != 0,
+                        (flags & TWO_PHASE) != 0,
+                        (flags & FAILOVER) != 0);
         return new StoredSlot(
                 definition,
                 revision,
@@ -126,7 +132,8 @@ public record StoredSlot(
             value.int8(
                     (definition.isTemporary() ? TEMPORARY : 0)
                             | (definition.isTwoPhase() ? TWO_PHASE : 0)
-                            | (isStreamed ? STREAMED : 0));
+                            | (isStreamed ? STREAMED : 0)
+                            | (definition.isFailover() ? FAILOVER : 0));
             value.int32(definition.database());
         }
         if (plugin != null) {
@@ -189,6 +196,10 @@ public record StoredSlot(
     StoredSlot failed(String error) {
         var more = new Failures(failures.count + 1, error);
         return new StoredSlot(definition, revision, lsn, usedMillis, isStreamed, more);
+    }
+
+    StoredSlot with(ReplicationSlots.Definition changed) {
+        return new StoredSlot(changed, revision, lsn, usedMillis, isStreamed, failures);
     }
 
     StoredSlot givenUp() {

@@ -46,7 +46,8 @@ final class ChangeLogDecoder implements TransactionDecoder {
     private boolean hasDdl;
     private boolean hasBegun;
 
-    /// Null if the transaction has changed no rows of the slot's database.
+    /// Null if the transaction has changed no rows of the slot's database, or has an unwanted
+    /// origin.
     private @Nullable ChangeLogReader log;
 
     private long epoch;
@@ -157,6 +158,7 @@ final class ChangeLogDecoder implements TransactionDecoder {
                     catalog = null;
                 }
             }
+            case ChangeRecord.Origin _ -> log = plugin.isLocalOnly() ? null : log;
             case ChangeRecord.Chunk(var key, var value) -> {
                 chunks = chunks == null ? new SpillMap(heapLimit, TempFile::ofSession) : chunks;
                 chunks.put(key, 0, value);

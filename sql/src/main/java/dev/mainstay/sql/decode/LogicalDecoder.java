@@ -1,6 +1,7 @@
 package dev.mainstay.sql.decode;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.HistoryReader;
 import dev.mainstay.sql.change.SlotStore;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.decode.plugin.PgOutput;
 import dev.mainstay.sql.decode.plugin.PluginOption;
 import dev.mainstay.sql.decode.plugin.TestDecoding;
 import dev.mainstay.sql.decode.plugin.TransactionDecoder;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -177,11 +179,27 @@ public final class LogicalDecoder implements AutoCloseable {
             lastWriteLsn = first.lsn();
         }
         long revision = first.revision();
+        boolean isLogged =
+                revision > loggedSince || view.history().written(logKey, revision) != null;
+        if (plugin.isLocalOnly()) {
+            checkOriginsKnown(isLogged);
+        }
         open =
-                revision > loggedSince || view.history().written(logKey, revision) != null
+                isLogged
                         ? new ChangeLogDecoder(catalogs, plugin, first, heapLimit)
                         : new NetChangeDecoder(catalogs, plugin, first, heapLimit);
         return open;
+    }
+
+    /// Throws if a subscription may have applied a transaction that names no origin.
+    private void checkOriginsKnown(boolean isLogged) {
+        if (!isLogged
+                && Subscription.all(source.newestCatalog.get()).stream()
+                        .anyMatch(one -> one.database() == catalogs.database)) {
+            throw SqlErrors.notSupported(
+                    "replication slot \"%s\" has changes from before the upgrade, whose origin is unknown"
+                            .formatted(slot.name()));
+        }
     }
 
     @Override

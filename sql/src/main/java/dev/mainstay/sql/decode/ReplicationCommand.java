@@ -16,7 +16,8 @@ public sealed interface ReplicationCommand {
             @Nullable String plugin,
             Snapshot snapshot,
             boolean reservesWal,
-            boolean isTwoPhase)
+            boolean isTwoPhase,
+            boolean isFailover)
             implements ReplicationCommand {}
 
     /// What becomes of the snapshot at which a new logical slot begins.
@@ -25,6 +26,10 @@ public sealed interface ReplicationCommand {
         USE,
         NOTHING
     }
+
+    /// An option that the command does not name is null.
+    record AlterSlot(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover)
+            implements ReplicationCommand {}
 
     record DropSlot(String name, boolean waits) implements ReplicationCommand {}
 

@@ -10,6 +10,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +24,7 @@ public final class ReplicationParser {
 
     private static final Pattern COMMAND =
             Pattern.compile(
-                    "\\s*+(IDENTIFY_SYSTEM|(?:CREATE|DROP|READ)_REPLICATION_SLOT|START_REPLICATION|TIMELINE_HISTORY|BASE_BACKUP)(?![\\w$])");
+                    "\\s*+(IDENTIFY_SYSTEM|(?:CREATE|ALTER|DROP|READ)_REPLICATION_SLOT|START_REPLICATION|TIMELINE_HISTORY|BASE_BACKUP)(?![\\w$])");
 
     private static final Pattern LSN = Pattern.compile("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}");
     private static final Pattern WORD = Pattern.compile("[A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*+");
@@ -59,6 +60,7 @@ public final class ReplicationParser {
             case "IDENTIFY_SYSTEM" -> new ReplicationCommand.IdentifySystem();
             case "CREATE_REPLICATION_SLOT" -> createSlot();
             case "DROP_REPLICATION_SLOT" -> new ReplicationCommand.DropSlot(name(), accept("WAIT"));
+            case "ALTER_REPLICATION_SLOT" -> alterSlot();
             case "READ_REPLICATION_SLOT" -> new ReplicationCommand.ReadSlot(name());
             case "START_REPLICATION" -> start();
             default -> throw physicalReplication();
@@ -97,12 +99,14 @@ public final class ReplicationParser {
         var snapshot = ReplicationCommand.Snapshot.EXPORT;
         boolean reservesWal = false;
         boolean isTwoPhase = false;
+        boolean isFailover = false;
         var given = new HashSet<String>();
         for (var option : accept('(') ? options(true) : legacyOptions()) {
             switch (option.name()) {
                 case "snapshot" -> snapshot = snapshot(option.text());
                 case "reserve_wal" -> reservesWal = option.isOn();
                 case "two_phase" -> isTwoPhase = option.isOn();
+                case "failover" -> isFailover = option.isOn();
                 default -> throw SqlErrors.internal("unrecognized option: " + option.name());
             }
             if (!given.add(option.name()) || isLogical == option.name().equals("reserve_wal")) {
@@ -110,7 +114,25 @@ public final class ReplicationParser {
             }
         }
         return new ReplicationCommand.CreateSlot(
-                name, isTemporary, plugin, snapshot, reservesWal, isTwoPhase);
+                name, isTemporary, plugin, snapshot, reservesWal, isTwoPhase, isFailover);
+    }
+
+    private ReplicationCommand alterSlot() {
+        var name = name();
+        if (!accept('(')) {
+            throw syntaxError();
+        }
+        var flags = new HashMap<String, Boolean>();
+        for (var option : options(true)) {
+            if (!List.of("two_phase", "failover").contains(option.name())) {
+                throw SqlErrors.internal("unrecognized option: " + option.name());
+            }
+            if (flags.put(option.name(), option.isOn()) != null) {
+                throw StatementErrors.conflictingOptions();
+            }
+        }
+        return new ReplicationCommand.AlterSlot(
+                name, flags.get("two_phase"), flags.get("failover"));
     }
 
     private static ReplicationCommand.Snapshot snapshot(String value) {

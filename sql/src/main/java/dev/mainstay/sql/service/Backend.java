@@ -21,6 +21,9 @@ public interface Backend {
     /// Returns false until an upgrade is finished: clients can connect only to the first database.
     boolean allowsSeveralDatabases();
 
+    /// Returns whether the client has connected with `replication=database`.
+    boolean isReplication();
+
     /// Returns the newest committed catalog of any database.
     CatalogView catalogOf(int database);
 

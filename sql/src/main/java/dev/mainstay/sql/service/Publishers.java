@@ -27,6 +27,16 @@ public interface Publishers {
                     throw refusal();
                 }
 
+                @Override
+                public void alterSlot(Subscription subscription) {
+                    throw refusal();
+                }
+
+                @Override
+                public boolean republishes(Subscription subscription) {
+                    throw refusal();
+                }
+
                 private SqlException refusal() {
                     return new SqlException(
                             SqlState.CONNECTION_FAILURE,
@@ -50,6 +60,12 @@ public interface Publishers {
     record Slot(String systemId, long lsn) {}
 
     Slot createSlot(Subscription subscription);
+
+    /// Gives the subscription's slot the subscription's value of `failover`.
+    void alterSlot(Subscription subscription);
+
+    /// Returns whether the publisher itself subscribes to one of the published tables.
+    boolean republishes(Subscription subscription);
 
     /// Drops the subscription's slot, after waiting until no connection uses it.
     void dropSlot(Subscription subscription);

@@ -12,12 +12,24 @@ public interface ReplicationSlots {
     ///
     /// @param plugin the output plugin; null for a physical slot
     /// @param database 0 for a physical slot
+    /// @param isFailover what the client has asked for. Every permanent slot survives a failover
     record Definition(
             String name,
             @Nullable String plugin,
             int database,
             boolean isTemporary,
-            boolean isTwoPhase) {}
+            boolean isTwoPhase,
+            boolean isFailover) {
+
+        public Definition(
+                String name,
+                @Nullable String plugin,
+                int database,
+                boolean isTemporary,
+                boolean isTwoPhase) {
+            this(name, plugin, database, isTemporary, isTwoPhase, false);
+        }
+    }
 
     /// A row of `pg_replication_slots`.
     ///
@@ -59,6 +71,9 @@ public interface ReplicationSlots {
 
     /// Creates a slot at the position of another, and returns that position.
     long copy(String original, Definition copy);
+
+    /// Changes the options of a logical slot; null keeps an option.
+    void alter(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover);
 
     /// Advances a slot, at most to the end of the log, and returns its new LSN.
     long advance(String name, long lsn);

@@ -59,6 +59,11 @@ public final class ReplicationCommands {
                             context.slots.drop(drop.name(), drop.waits());
                             yield "DROP_REPLICATION_SLOT";
                         }
+                        case ReplicationCommand.AlterSlot alter -> {
+                            context.slots.alter(
+                                    alter.name(), alter.isTwoPhase(), alter.isFailover());
+                            yield "ALTER_REPLICATION_SLOT";
+                        }
                         case ReplicationCommand.ReadSlot read -> readSlot(read.name());
                         case ReplicationCommand.Start start -> stream(start);
                     });
@@ -124,7 +129,8 @@ public final class ReplicationCommands {
                         command.plugin(),
                         isLogical ? context.databaseOid : 0,
                         command.isTemporary(),
-                        command.isTwoPhase());
+                        command.isTwoPhase(),
+                        command.isFailover());
         long lsn =
                 switch (isLogical ? command.snapshot() : ReplicationCommand.Snapshot.NOTHING) {
                     case EXPORT -> {

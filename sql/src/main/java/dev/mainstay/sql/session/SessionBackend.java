@@ -36,6 +36,11 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
+    public boolean isReplication() {
+        return context.replication != null;
+    }
+
+    @Override
     public boolean allowsSeveralDatabases() {
         return context.node.transactions().store().allows(Feature.DATABASES);
     }

@@ -197,6 +197,7 @@ public final class SessionSlots implements ReplicationSlots {
     private long add(Definition slot, Supplier<Long> creation) {
         var name = slot.name();
         checkName(name);
+        checkFailover(slot);
         if (slot.plugin() != null) {
             LogicalDecoder.checkPlugin(slot.plugin());
         }
@@ -215,6 +216,47 @@ public final class SessionSlots implements ReplicationSlots {
         } finally {
             unlock(name);
         }
+    }
+
+    private void checkFailover(Definition slot) {
+        if (slot.isFailover()) {
+            if (slot.isTemporary()) {
+                throw SqlErrors.notSupported(
+                        "cannot enable failover for a temporary replication slot");
+            }
+            transactions().require(Feature.NEWER_REPLICATION);
+        }
+    }
+
+    @Override
+    public void alter(String name, @Nullable Boolean isTwoPhase, @Nullable Boolean isFailover) {
+        var _ =
+                using(
+                        name,
+                        true,
+                        () -> {
+                            var old = definition(name);
+                            if (old.plugin() == null) {
+                                throw SqlErrors.notSupported(
+                                        "cannot use ALTER_REPLICATION_SLOT with a physical"
+                                                + " replication slot");
+                            }
+                            var slot =
+                                    new Definition(
+                                            name,
+                                            old.plugin(),
+                                            old.database(),
+                                            old.isTemporary(),
+                                            Objects.requireNonNullElse(
+                                                    isTwoPhase, old.isTwoPhase()),
+                                            Objects.requireNonNullElse(
+                                                    isFailover, old.isFailover()));
+                            checkFailover(slot);
+                            if (!slot.equals(old)) {
+                                store().redefine(slot);
+                            }
+                            return slot;
+                        });
     }
 
     private static void checkName(String name) {

@@ -119,7 +119,17 @@ public final class ConnInfo {
         return options.getOrDefault(name, otherwise);
     }
 
-    /// Returns `connect_timeout` in seconds; 0 for no limit.
+    /// Returns `connect_timeout` in seconds; 0 for no limit. Throws 2F003 if the string has no
+    /// password.
+    public void checkHasPassword() {
+        if (get("password", "").isEmpty()) {
+            throw new SqlException(
+                            SqlState.S_R_E_PROHIBITED_SQL_STATEMENT_ATTEMPTED,
+                            "password is required")
+                    .withDetail("Non-superusers must provide a password in the connection string.");
+        }
+    }
+
     public int timeoutSeconds(int otherwise) {
         var text = get("connect_timeout", Integer.toString(otherwise)).strip();
         if (!text.matches("-?[0-9]{1,6}")) {

@@ -80,21 +80,28 @@ public final class TableApplier implements AutoCloseable {
             Relation table, String shownName, List<String> names, boolean allowsGenerated) {
         var found = new ArrayList<Column>();
         var missing = new ArrayList<String>();
+        var generated = new ArrayList<String>();
         for (var name : names) {
             var column = table.column(name);
-            if (column == null || (column.isGenerated() && !allowsGenerated)) {
+            if (column == null) {
                 missing.add('"' + name + '"');
+            } else if (column.isGenerated() && !allowsGenerated) {
+                generated.add('"' + name + '"');
             } else {
                 found.add(column);
             }
         }
-        if (!missing.isEmpty()) {
+        var wrong = missing.isEmpty() ? generated : missing;
+        if (!wrong.isEmpty()) {
             throw SqlErrors.wrongState(
-                    "logical replication target relation \"%s\" is missing replicated column%s: %s"
+                    "logical replication target relation \"%s\" %s column%s: %s"
                             .formatted(
                                     shownName,
-                                    missing.size() == 1 ? "" : "s",
-                                    String.join(", ", missing)));
+                                    missing.isEmpty()
+                                            ? "has incompatible generated"
+                                            : "is missing replicated",
+                                    wrong.size() == 1 ? "" : "s",
+                                    String.join(", ", wrong)));
         }
         return found;
     }

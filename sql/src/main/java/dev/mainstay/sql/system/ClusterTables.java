@@ -224,7 +224,7 @@ final class ClusterTables {
 
     private static void slots(SystemScan request) {
         for (var slot : request.env().session().slots().all()) {
-            var cells = new SystemRowBuilder(15);
+            var cells = new SystemRowBuilder(20);
             var fields = SlotFunctions.fields(request.env(), slot);
             for (int i = 0; i < fields.length; i++) {
                 cells.value(fields[i]);
@@ -233,7 +233,12 @@ final class ClusterTables {
                     cells.text(database == null ? null : database.name());
                 }
             }
-            request.add(cells);
+            boolean isLogical = slot.definition().plugin() != null;
+            request.add(
+                    cells.nulls(2)
+                            .value(isLogical ? (Object) false : null)
+                            .text("lost".equals(slot.status()) ? "wal_removed" : null)
+                            .flag(slot.definition().isFailover()));
         }
     }
 

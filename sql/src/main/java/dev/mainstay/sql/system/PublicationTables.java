@@ -24,7 +24,7 @@ final class PublicationTables {
         for (var publication : Publication.all(request.catalog())) {
             var actions = publication.actions();
             request.add(
-                    new SystemRowBuilder(9)
+                    new SystemRowBuilder(10)
                             .oid(publication.oid())
                             .text(publication.name())
                             .oid(publication.owner())
@@ -33,7 +33,8 @@ final class PublicationTables {
                             .flag(actions.contains(Action.UPDATE))
                             .flag(actions.contains(Action.DELETE))
                             .flag(actions.contains(Action.TRUNCATE))
-                            .flag(publication.isViaRoot()));
+                            .flag(publication.isViaRoot())
+                            .letter(publication.hasGenerated() ? 's' : 'n'));
         }
     }
 

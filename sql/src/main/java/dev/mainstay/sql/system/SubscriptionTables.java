@@ -40,8 +40,9 @@ final class SubscriptionTables {
     private static void subscriptions(SystemScan request) {
         for (var one : all(request)) {
             var options = one.options();
+            var newer = one.newer();
             request.add(
-                    new SystemRowBuilder(15)
+                    new SystemRowBuilder(19)
                             .oid(one.oid())
                             .oid(one.database())
                             .int8(store(request, one).skipLsn())
@@ -56,7 +57,11 @@ final class SubscriptionTables {
                             .text(one.slot())
                             .text(options.synchronousCommit())
                             .textArray(one.publications())
-                            .letter(options.isStreaming() ? 't' : 'f'));
+                            .letter(newer.isParallel() ? 'p' : options.isStreaming() ? 't' : 'f')
+                            .flag(!Boolean.FALSE.equals(newer.requiresPassword()))
+                            .flag(!newer.runsAsTableOwner())
+                            .flag(newer.isFailover())
+                            .text(newer.isLocalOnly() ? "none" : "any"));
         }
     }
 

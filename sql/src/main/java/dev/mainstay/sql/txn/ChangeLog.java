@@ -57,6 +57,9 @@ public final class ChangeLog {
     /// The node's LSN before `epoch` was last read. While it stays, no row needs to read again.
     private long epochLsn;
 
+    /// The oid of the subscription whose changes the transaction applies, or 0.
+    private int origin;
+
     ChangeLog(Transaction transaction) {
         this.transaction = transaction;
     }
@@ -89,6 +92,11 @@ public final class ChangeLog {
         return id;
     }
 
+    /// Marks the transaction as the work of a subscription. Call it before the first change.
+    public void setOrigin(int subscription) {
+        origin = subscription;
+    }
+
     /// Logs a change. Call it only if [#isOn].
     public void add(ChangeRecord change) {
         assert mode == Mode.ON;
@@ -96,6 +104,9 @@ public final class ChangeLog {
         if (epoch < 0 || lsn != epochLsn) {
             epochLsn = lsn;
             noteEpoch();
+        }
+        if (origin != 0 && changesEnd == 0) {
+            append(new ChangeRecord.Origin(origin));
         }
         append(change);
         changesEnd = length;

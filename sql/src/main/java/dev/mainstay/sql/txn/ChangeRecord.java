@@ -21,6 +21,9 @@ public sealed interface ChangeRecord {
     /// the later records.
     record Epoch(long revision) implements ChangeRecord {}
 
+    /// Precedes the first change of a transaction that a subscription's worker applies.
+    record Origin(int subscription) implements ChangeRecord {}
+
     /// A chunk of a large value that the next [Row] refers to.
     record Chunk(byte[] key, byte[] value) implements ChangeRecord {}
 
@@ -46,6 +49,7 @@ public sealed interface ChangeRecord {
                     sink.int8('P').blob(key.bytes()).blob(value);
             case Definition dropped -> sink.int8('X').blob(dropped.key.bytes());
             case Epoch epoch -> sink.int8('E').varint(epoch.revision);
+            case Origin origin -> sink.int8('O').int32(origin.subscription);
             case Chunk chunk -> sink.int8('C').blob(chunk.key).blob(chunk.value);
             case Row row -> {
                 sink.int8('R').int32(row.table).int8(row.isInsert ? 1 : 0);
@@ -68,6 +72,7 @@ public sealed interface ChangeRecord {
             case 'P' -> new Definition(Key.wrap(in.blob()), in.blob());
             case 'X' -> new Definition(Key.wrap(in.blob()), null);
             case 'E' -> new Epoch(in.varint());
+            case 'O' -> new Origin(in.int32());
             case 'C' -> new Chunk(in.blob(), in.blob());
             case 'R' -> new Row(in.int32(), in.flag(), in.blob(), in.blob(), numbers(in));
             case 'T' -> new Truncate(numbers(in), in.flag(), in.flag());

@@ -294,7 +294,7 @@ final class LaterChanges {
                     truncatedWithCascade.addAll(
                             truncate.isCascade() ? truncate.tables() : List.of());
                 }
-                case ChangeRecord.Chunk _, ChangeRecord.Message _ -> {}
+                case ChangeRecord.Chunk _, ChangeRecord.Message _, ChangeRecord.Origin _ -> {}
             }
         }
 

@@ -32,7 +32,7 @@ class PublishedTableTest {
                     publication(30_005, "empty", INSERT));
 
     private static Publication publication(int oid, String name, Action... actions) {
-        return new Publication(oid, name, 10, false, Set.of(actions), false);
+        return new Publication(oid, name, 10, false, Set.of(actions), false, false);
     }
 
     private static PublicationMember orders(

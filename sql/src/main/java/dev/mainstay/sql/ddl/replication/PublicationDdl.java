@@ -12,7 +12,6 @@ import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.change.StorageChange;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.type.BooleanOption;
@@ -46,6 +45,7 @@ public final class PublicationDdl {
                         ddl.owner(),
                         statement.forAllTables(),
                         EnumSet.allOf(Action.class),
+                        false,
                         false);
         var publication = withOptions(plain, statement.options());
         ddl.put(publication);
@@ -176,6 +176,7 @@ public final class PublicationDdl {
     private static Publication withOptions(Publication old, List<DefElem> options) {
         var actions = old.actions();
         boolean isViaRoot = old.isViaRoot();
+        boolean hasGenerated = old.hasGenerated();
         var seen = new HashSet<String>();
         for (var option : options) {
             if (!seen.add(option.defname())) {
@@ -184,18 +185,30 @@ public final class PublicationDdl {
             switch (option.defname()) {
                 case "publish" -> actions = actions(option.text());
                 case "publish_via_partition_root" -> isViaRoot = isOn(option);
-                case "publish_generated_columns" -> {
-                    if (!"none".equalsIgnoreCase(option.text())) {
-                        throw SqlException.unsupported("publishing generated columns");
-                    }
-                }
+                case "publish_generated_columns" -> hasGenerated = hasGenerated(option.text());
                 default ->
                         throw SqlErrors.syntax(
                                 "unrecognized publication parameter: \"" + option.defname() + "\"");
             }
         }
         return new Publication(
-                old.oid(), old.name(), old.owner(), old.isForAllTables(), actions, isViaRoot);
+                old.oid(),
+                old.name(),
+                old.owner(),
+                old.isForAllTables(),
+                actions,
+                isViaRoot,
+                hasGenerated);
+    }
+
+    private static boolean hasGenerated(@Nullable String value) {
+        if (!"stored".equalsIgnoreCase(value) && !"none".equalsIgnoreCase(value)) {
+            throw SqlErrors.syntax(
+                            "invalid value for publication parameter \"publish_generated_columns\": \"%s\""
+                                    .formatted(Objects.requireNonNullElse(value, "")))
+                    .withDetail("Valid values are \"none\" and \"stored\".");
+        }
+        return "stored".equalsIgnoreCase(value);
     }
 
     private static boolean isOn(DefElem option) {

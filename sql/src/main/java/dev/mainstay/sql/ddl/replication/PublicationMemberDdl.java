@@ -21,6 +21,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -228,17 +229,19 @@ final class PublicationMemberDdl {
                 .withDetail(detail + " when publish_via_partition_root is false.");
     }
 
-    private static List<Integer> columns(Relation table, List<String> names) {
+    private List<Integer> columns(Relation table, List<String> names) {
         var numbers = new TreeSet<Integer>();
         for (var name : names) {
             var column = table.column(name);
             if (column == null && !SystemColumnNames.isSystem(name)) {
                 throw ObjectErrors.noColumn(name, table.name());
             }
-            if (column == null || column.isGenerated()) {
+            if (column == null) {
                 throw SqlErrors.invalidColumnReference(
-                        "cannot use %s column \"%s\" in publication column list"
-                                .formatted(column == null ? "system" : "generated", name));
+                        "cannot use system column \"" + name + "\" in publication column list");
+            }
+            if (column.isGenerated()) {
+                ddl.context.transactions().require(Feature.NEWER_REPLICATION);
             }
             if (!numbers.add(column.number())) {
                 throw SqlErrors.duplicateObject(

@@ -18,7 +18,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.service.Publishers;
-import dev.mainstay.sql.subscription.ConnInfo;
 import dev.mainstay.sql.subscription.SubscriptionStore;
 import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -33,9 +32,11 @@ import org.jspecify.annotations.Nullable;
 /// the publisher's slot last, because no rollback undoes that.
 public final class SubscriptionDdl {
     private final DdlStatement ddl;
+    private final SubscriptionPermissions permissions;
 
     public SubscriptionDdl(DdlStatement ddl) {
         this.ddl = ddl;
+        permissions = new SubscriptionPermissions(ddl);
     }
 
     public static ObjectAddress address(Subscription subscription) {
@@ -88,14 +89,9 @@ public final class SubscriptionDdl {
         if (createsSlot) {
             ddl.backend().checkOutsideBlock("CREATE SUBSCRIPTION ... WITH (create_slot = true)");
         }
-        if (!ddl.permissions().isSuperuser()) {
-            throw ddl.permissions().hasPrivilegesOf(BuiltInObjects.SUBSCRIBERS)
-                    ? SqlException.unsupported("a subscription whose owner is not a superuser")
-                    : SqlErrors.denied("must be superuser to create subscriptions");
-        }
+        permissions.checkCreate();
         var name = statement.subname();
         checkFree(name);
-        ConnInfo.parse(statement.conninfo());
         checkDistinct(statement.publications());
         var defaults =
                 new Subscription.Options(
@@ -112,9 +108,12 @@ public final class SubscriptionDdl {
                                 statement.publications(),
                                 defaults,
                                 clusterId(),
-                                0));
+                                0,
+                                newerDefaults(options)));
         options.applyTo(draft);
         var subscription = draft.build();
+        permissions.checkOptions(subscription);
+        permissions.checkConnection(subscription);
         ddl.put(subscription);
         if (!connects) {
             ddl.warn(
@@ -125,11 +124,19 @@ public final class SubscriptionDdl {
         }
         refresh(subscription, subscription.publications(), options);
         if (createsSlot) {
-            var slot = publishers().createSlot(subscription);
+            var slot = publishers().createSlot(subscription.forConnection(ddl.view()));
             store(subscription).putOrigin(slot.lsn());
             store(subscription).putSystemId(slot.systemId());
             ddl.notice("created replication slot \"" + subscription.slot() + "\" on publisher");
         }
+    }
+
+    /// A statement that PostgreSQL 15 accepts gets that version's `run_as_owner`, and any other
+    /// gets the default of later versions.
+    private Subscription.NewerOptions newerDefaults(SubscriptionOptions options) {
+        boolean isNewer = options.areNewer() || !ddl.permissions().isSuperuser();
+        return permissions.forOwner(
+                new Subscription.NewerOptions(false, false, false, isNewer, null), ddl.owner());
     }
 
     private void checkFree(String name) {
@@ -154,7 +161,7 @@ public final class SubscriptionDdl {
     /// @param named the publications to warn about if they are missing
     private void refresh(
             Subscription subscription, List<String> named, SubscriptionOptions options) {
-        var published = publishers().describe(subscription);
+        var published = publishers().describe(subscription.forConnection(ddl.view()));
         var missing =
                 published.missing().stream()
                         .filter(named::contains)
@@ -193,10 +200,23 @@ public final class SubscriptionDdl {
             }
         }
         unpublished.forEach(store::deleteTable);
+        if (subscription.newer().isLocalOnly()
+                && options.isOn("copy_data", true)
+                && publishers().republishes(subscription.forConnection(ddl.view()))) {
+            ddl.warn(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    subscription
+                            + " requested copy_data with origin = NONE but might copy data that had"
+                            + " a different origin");
+        }
     }
 
     public void alter(AlterSubscriptionStmt statement) {
         var before = owned(statement.subname());
+        // The worker disables a subscription as its owner.
+        if (statement.action() != AlterSubscriptionAction.DISABLE) {
+            permissions.checkOptions(before);
+        }
         var draft = new SubscriptionDraft(before);
         var options =
                 new SubscriptionOptions(
@@ -212,8 +232,8 @@ public final class SubscriptionDdl {
         switch (statement.action()) {
             case OPTIONS -> setOptions(before, draft, options);
             case CONNECTION -> {
-                ConnInfo.parse(statement.conninfo());
                 draft.connInfo = statement.conninfo();
+                permissions.checkConnection(draft.build());
             }
             case ENABLE -> enable(draft);
             case DISABLE -> draft.isEnabled = false;
@@ -230,12 +250,31 @@ public final class SubscriptionDdl {
         ddl.put(draft.build());
         if (refreshes) {
             refresh(draft.build(), statement.publications(), options);
+        } else if (options.has("failover")) {
+            publishers().alterSlot(draft.build().forConnection(ddl.view()));
         }
     }
 
     private void setOptions(
             Subscription before, SubscriptionDraft draft, SubscriptionOptions options) {
         options.applyTo(draft);
+        permissions.checkOptions(draft.build());
+        if (options.has("failover")) {
+            if (before.isEnabledIn(clusterId())) {
+                throw SqlErrors.wrongState(
+                        "cannot set option \"failover\" for enabled subscription");
+            }
+            if (draft.slot == null) {
+                throw SqlErrors.wrongState(
+                        "cannot set option \"failover\" for a subscription that does not have a"
+                                + " slot name");
+            }
+            if (before.cluster() != clusterId()) {
+                throw SqlErrors.wrongState(
+                        "cannot change the slot of " + before + ": " + Subscription.RESTORED);
+            }
+            ddl.backend().checkOutsideBlock("ALTER SUBSCRIPTION ... SET (failover)");
+        }
         if (draft.slot == null) {
             if (before.isEnabledIn(clusterId())) {
                 throw SqlErrors.wrongState("cannot set slot_name = NONE for enabled subscription");
@@ -260,9 +299,7 @@ public final class SubscriptionDdl {
     }
 
     private void skip(Subscription subscription, long lsn) {
-        if (!ddl.permissions().isSuperuser()) {
-            throw SqlErrors.denied("must be superuser to skip transaction");
-        }
+
         long origin = store(subscription).origin().remoteLsn();
         if (lsn != 0 && Long.compareUnsigned(lsn, origin) < 0) {
             throw SqlErrors.invalidParameter(
@@ -321,12 +358,10 @@ public final class SubscriptionDdl {
             return;
         }
         var draft = new SubscriptionDraft(owned(name));
-        var role = ddl.view().role(owner);
-        if (role == null || !role.isSuperuser()) {
-            throw SqlErrors.denied(
-                            "permission denied to change owner of subscription \"" + name + "\"")
-                    .withHint("The owner of a subscription must be a superuser.");
-        }
+        permissions.checkOptions(draft.build());
+        ddl.permissions().checkMember(owner);
+        ddl.permissions().checkCreateInDatabase();
+        draft.newer = permissions.forOwner(draft.newer, owner);
         draft.owner = owner;
         ddl.put(draft.build());
     }
@@ -354,7 +389,7 @@ public final class SubscriptionDdl {
                             + "\" stays on the publisher: it belongs to the cluster that this one"
                             + " was restored from");
         } else if (slot != null) {
-            publishers().dropSlot(subscription);
+            publishers().dropSlot(subscription.forConnection(ddl.view()));
             ddl.notice("dropped replication slot \"" + slot + "\" on publisher");
         }
     }

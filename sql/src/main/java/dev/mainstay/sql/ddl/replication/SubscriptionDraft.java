@@ -20,6 +20,7 @@ final class SubscriptionDraft {
     boolean isMirror;
     long uptoLsn;
     long cluster;
+    Subscription.NewerOptions newer;
 
     SubscriptionDraft(Subscription before) {
         this.before = before;
@@ -36,6 +37,7 @@ final class SubscriptionDraft {
         isMirror = before.options().isMirror();
         uptoLsn = before.options().uptoLsn();
         cluster = before.cluster();
+        newer = before.newer();
     }
 
     Subscription build() {
@@ -56,6 +58,7 @@ final class SubscriptionDraft {
                         isMirror,
                         uptoLsn),
                 cluster,
-                before.version() + 1);
+                before.version() + 1,
+                newer);
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.replication;
 
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.ddl.DefinitionOptions;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -52,10 +53,14 @@ final class SubscriptionOptions {
 
     private static final Set<String> TEXTS =
             Set.of("slot_name", "synchronous_commit", "lsn", "upto_lsn", "origin");
+    private static final List<String> NEWER =
+            List.of("origin", "failover", "run_as_owner", "password_required");
+
     private static final String NONE = "none";
 
     private final Map<String, String> texts = new HashMap<>();
     private final Map<String, Boolean> flags = new HashMap<>();
+    private boolean isParallel;
 
     SubscriptionOptions(List<DefElem> options, Set<String> known) {
         for (var option : options) {
@@ -69,28 +74,21 @@ final class SubscriptionOptions {
             if (TEXTS.contains(name)) {
                 texts.put(name, text(option));
             } else {
-                flags.put(name, flag(option));
+                boolean saysParallel =
+                        name.equals("streaming") && "parallel".equalsIgnoreCase(option.text());
+                isParallel |= saysParallel;
+                flags.put(name, saysParallel || BooleanOption.isOn(name, option.text()));
             }
         }
-        checkNewerOptions();
     }
 
-    /// Refuses the values that would change how a subscription works. Its owner is a superuser, for
-    /// whom `password_required` has no effect in PostgreSQL either.
-    private void checkNewerOptions() {
-        var origin = texts.getOrDefault("origin", "any");
-        if (origin.equalsIgnoreCase(NONE)) {
-            throw SqlException.unsupported("origin = none");
-        }
-        if (!origin.equalsIgnoreCase("any")) {
-            throw SqlErrors.invalidParameter("unrecognized origin value: \"" + origin + "\"");
-        }
-        if (isOn("failover", false)) {
-            throw SqlException.unsupported("failover = true");
-        }
-        if (!isOn("run_as_owner", true)) {
-            throw SqlException.unsupported("run_as_owner = false");
-        }
+    boolean has(String name) {
+        return texts.containsKey(name) || flags.containsKey(name);
+    }
+
+    /// Returns whether PostgreSQL 15 would refuse the options.
+    boolean areNewer() {
+        return isParallel || NEWER.stream().anyMatch(this::has);
     }
 
     private static String text(DefElem option) {
@@ -140,13 +138,6 @@ final class SubscriptionOptions {
         }
     }
 
-    private static boolean flag(DefElem option) {
-        // A parallel apply has the same result as a serial one.
-        boolean isParallel =
-                option.defname().equals("streaming") && "parallel".equalsIgnoreCase(option.text());
-        return isParallel || BooleanOption.isOn(option.defname(), option.text());
-    }
-
     boolean isOn(String name, boolean otherwise) {
         return flags.getOrDefault(name, otherwise);
     }
@@ -186,6 +177,17 @@ final class SubscriptionOptions {
         draft.isBinary = isOn("binary", draft.isBinary);
         draft.isStreaming = isOn("streaming", draft.isStreaming);
         draft.disablesOnError = isOn("disable_on_error", draft.disablesOnError);
+        var old = draft.newer;
+        draft.newer =
+                new Subscription.NewerOptions(
+                        has("streaming") ? isParallel : old.isParallel(),
+                        Subscription.isLocalOnly(
+                                texts.getOrDefault("origin", old.isLocalOnly() ? NONE : "any")),
+                        isOn("failover", old.isFailover()),
+                        !isOn("run_as_owner", !old.runsAsTableOwner()),
+                        has("password_required")
+                                ? flags.get("password_required")
+                                : old.requiresPassword());
         draft.isMirror = isOn("mirror", draft.isMirror);
         draft.synchronousCommit = texts.getOrDefault("synchronous_commit", draft.synchronousCommit);
         draft.uptoLsn = texts.containsKey("upto_lsn") ? lsn("upto_lsn") : draft.uptoLsn;

@@ -11,6 +11,9 @@ public sealed interface OutputPlugin permits PgOutput, TestDecoding {
     /// Returns whether the messages are bytes, and not text.
     boolean isBinary();
 
+    /// Returns whether the consumer does not want what subscriptions have applied.
+    boolean isLocalOnly();
+
     /// Returns whether any change of the table may be sent.
     boolean wants(DecodedTable table);
 

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Publication.Action;
 import dev.mainstay.sql.catalog.PublishedTable;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -25,13 +26,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The output plugin `pgoutput`: PostgreSQL's logical replication messages, in protocol versions 1
-/// to 3.
+/// to 4.
 ///
 /// Only committed transactions are decoded, and none is ever prepared. So the options `streaming`
 /// and `two_phase`, which permit further messages, change nothing.
 public final class PgOutput implements OutputPlugin {
 
-    private static final int VERSION_MAX = 3;
+    private static final int VERSION_MAX = 4;
 
     /// Subscribers know the types below this oid without a Type message.
     private static final int FIRST_UNKNOWN_TYPE = 10_000;
@@ -46,6 +47,7 @@ public final class PgOutput implements OutputPlugin {
     private List<String> publications = List.of();
     private boolean sendsBinaryValues;
     private boolean sendsMessages;
+    private boolean isLocalOnly;
     private boolean hasBegun;
 
     /// @param filters has no entry for an action that sends all rows
@@ -78,6 +80,7 @@ public final class PgOutput implements OutputPlugin {
         var given = new HashSet<String>();
         long version = 0;
         boolean isStreaming = false;
+        boolean isParallel = false;
         boolean isTwoPhase = false;
         for (var option : options) {
             if (!given.add(option.name())) {
@@ -87,7 +90,11 @@ public final class PgOutput implements OutputPlugin {
                 case "proto_version" -> version = version(option.text());
                 case "publication_names" -> publications = names(option.text());
                 case "binary" -> sendsBinaryValues = option.isOn();
-                case "streaming" -> isStreaming = option.isOn();
+                case "streaming" -> {
+                    isParallel = "parallel".equalsIgnoreCase(option.value());
+                    isStreaming = !isParallel && option.isOn();
+                }
+                case "origin" -> isLocalOnly = Subscription.isLocalOnly(option.text());
                 case "two_phase" -> isTwoPhase = option.isOn();
                 case "messages" -> sendsMessages = option.isOn();
                 default ->
@@ -97,12 +104,13 @@ public final class PgOutput implements OutputPlugin {
         if (version > VERSION_MAX || version < 1) {
             throw SqlErrors.notSupported(
                     "client sent proto_version=%d but we only support protocol %s"
-                            .formatted(version, version < 1 ? "1 or higher" : "3 or lower"));
+                            .formatted(version, version < 1 ? "1 or higher" : "4 or lower"));
         }
         if (publications.isEmpty()) {
             throw SqlErrors.invalidParameter("publication_names parameter missing");
         }
         checkVersion(version, isStreaming ? 2 : 1, "streaming");
+        checkVersion(version, isParallel ? 4 : 1, "parallel streaming");
         checkVersion(version, isTwoPhase ? 3 : 1, "two-phase commit");
     }
 
@@ -137,6 +145,11 @@ public final class PgOutput implements OutputPlugin {
     @Override
     public boolean isBinary() {
         return true;
+    }
+
+    @Override
+    public boolean isLocalOnly() {
+        return isLocalOnly;
     }
 
     @Override

@@ -26,6 +26,7 @@ public final class TestDecoding implements OutputPlugin {
     private boolean includesTimestamp;
     private boolean isBinary;
     private boolean skipsEmpty;
+    private boolean isLocalOnly;
     private boolean hasBegun;
 
     /// @param label the text before a value, such as ` id[integer]:`
@@ -44,7 +45,8 @@ public final class TestDecoding implements OutputPlugin {
                 case "stream-changes" -> {
                     var _ = isOn(option);
                 }
-                case "only-local", "include-rewrites" -> {
+                case "only-local" -> isLocalOnly = isOn(option);
+                case "include-rewrites" -> {
                     if (isOn(option)) {
                         throw SqlException.unsupported("the option " + option.name());
                     }
@@ -80,6 +82,11 @@ public final class TestDecoding implements OutputPlugin {
     @Override
     public boolean isBinary() {
         return isBinary;
+    }
+
+    @Override
+    public boolean isLocalOnly() {
+        return isLocalOnly;
     }
 
     @Override

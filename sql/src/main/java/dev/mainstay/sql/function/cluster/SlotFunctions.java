@@ -82,7 +82,8 @@ public final class SlotFunctions {
                         String.valueOf(arguments[1]),
                         call.env().catalog().databaseOid(),
                         bool(arguments[2]),
-                        bool(arguments[3]));
+                        bool(arguments[3]),
+                        arguments.length > 4 && bool(arguments[4]));
         return answer(slot.name(), slots(call).create(slot, true));
     }
 

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.session.subscription;
 
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.Persistence;
@@ -24,22 +26,81 @@ import org.jspecify.annotations.Nullable;
 /// transaction ends.
 final class SubscriptionChanges {
     private final SessionContext context;
+    private final boolean runsAsTableOwner;
 
     /// See [SubscriptionStore#tables].
     private final Map<Integer, Long> copyLsns;
 
     private final Map<Integer, TableApplier> appliers = new HashMap<>();
 
-    SubscriptionChanges(SessionContext context, Map<Integer, Long> copyLsns) {
+    SubscriptionChanges(
+            SessionContext context, Map<Integer, Long> copyLsns, boolean runsAsTableOwner) {
+        this.runsAsTableOwner = runsAsTableOwner;
         this.context = context;
         this.copyLsns = copyLsns;
     }
 
     void change(RemoteRelation remote, long finalLsn, Consumer<TableApplier> change) {
         var table = target(remote, finalLsn);
-        if (table == null) {
+        if (table != null) {
+            writeTo(table, () -> apply(table, remote, change));
+        }
+    }
+
+    /// Runs work that writes a table, as the role that `run_as_owner` chooses.
+    void writeTo(Relation table, Runnable work) {
+        var identity = context.env.session().identity();
+        if (!runsAsTableOwner || table.owner() == identity.currentRole()) {
+            work.run();
             return;
         }
+        var catalog = context.view();
+        var user = catalog.requireRole(identity.currentRole());
+        var owner = catalog.requireRole(table.owner());
+        if (!new RolePrivileges(catalog, user).canSetRole(owner.oid())) {
+            throw SqlErrors.denied(
+                    "role \"%s\" cannot SET ROLE to \"%s\"".formatted(user.name(), owner.name()));
+        }
+        if (new RolePrivileges(catalog, owner).canSetRole(user.oid())) {
+            identity.runAs(owner.oid(), work);
+        } else {
+            identity.runRestricted(owner.oid(), work);
+        }
+    }
+
+    /// Truncates as the owner of the tables that have triggers, or of all tables. If the tables
+    /// have several owners and no triggers, the subscription's owner needs the privilege.
+    private void runTruncate(List<Relation> tables, TableStmt.TruncateStmt statement) {
+        Runnable work =
+                () ->
+                        context.engine()
+                                .executeDdl(
+                                        new StatementSource("", new RawStmt(statement, 0, 0)),
+                                        context.work());
+        var withTrigger =
+                tables.stream()
+                        .flatMap(table ->
+                                InheritanceTree.withDescendants(context.view(), table).stream())
+                        .filter(table ->
+                                table.triggers().stream()
+                                        .anyMatch(trigger -> trigger.isEnabled(true)))
+                        .toList();
+        if (runsAsTableOwner && withTrigger.stream().map(Relation::owner).distinct().count() > 1) {
+            throw SqlErrors.notSupported(
+                    "cannot truncate tables of several owners that have replica triggers, with"
+                            + " run_as_owner = false");
+        }
+        var first = tables.getFirst();
+        if (!withTrigger.isEmpty()) {
+            writeTo(withTrigger.getFirst(), work);
+        } else if (tables.stream().allMatch(table -> table.owner() == first.owner())) {
+            writeTo(first, work);
+        } else {
+            work.run();
+        }
+    }
+
+    private void apply(Relation table, RemoteRelation remote, Consumer<TableApplier> change) {
         var applier = appliers.get(table.oid());
         if (applier == null || !applier.isFor(table, remote)) {
             close(table.oid());
@@ -56,6 +117,7 @@ final class SubscriptionChanges {
 
     void truncate(List<RemoteRelation> remotes, boolean restartsIdentity, long finalLsn) {
         var names = new ArrayList<TableRef.RangeVar>();
+        var tables = new ArrayList<Relation>();
         var skipped = new ArrayList<TableRef.RangeVar>();
         for (var remote : remotes) {
             var name =
@@ -67,7 +129,9 @@ final class SubscriptionChanges {
                             Persistence.PERMANENT,
                             null,
                             -1);
-            if (target(remote, finalLsn) != null) {
+            var table = target(remote, finalLsn);
+            if (table != null) {
+                tables.add(table);
                 names.add(name);
             } else if (copyLsns.containsKey(lock(remote.schema(), remote.name()).oid())) {
                 skipped.add(name);
@@ -80,12 +144,10 @@ final class SubscriptionChanges {
             context.transaction().deferred().set(null, false);
             context.transaction().deferred().set(null, true);
             // As in PostgreSQL, CASCADE is not passed on: it would empty tables of our own.
-            var truncate =
+            runTruncate(
+                    tables,
                     new TableStmt.TruncateStmt(
-                            names, restartsIdentity, DropBehavior.RESTRICT, skipped);
-            context.engine()
-                    .executeDdl(
-                            new StatementSource("", new RawStmt(truncate, 0, 0)), context.work());
+                            names, restartsIdentity, DropBehavior.RESTRICT, skipped));
             context.beginStatement(false);
         }
     }

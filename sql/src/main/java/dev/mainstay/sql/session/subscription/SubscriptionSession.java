@@ -23,18 +23,20 @@ import dev.mainstay.sql.subscription.TableApplier;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The session of a subscription's worker: it writes the publisher's rows, as the subscription's
-/// owner and with `session_replication_role = replica`. Used by the worker's thread, except for
-/// [#terminate] and [#status].
+/// owner or as each table's owner, and with `session_replication_role = replica`. Used by the
+/// worker's thread, except for [#terminate] and [#status].
 ///
 /// **Nothing is applied twice.** The origin is stored in the same commit as the rows. Each commit
 /// expects the origin that this session has last stored, and the descriptor with which it has
@@ -89,7 +91,7 @@ public final class SubscriptionSession implements AutoCloseable {
                         client,
                         ConnectionSlots.Kind.INTERNAL);
         context = session.context();
-        SETTINGS.forEach(context.settings::setDefault);
+        SETTINGS.forEach(context.settings::setDefaultUnchecked);
         if (subscription.options().isMirror()) {
             context.settings.setDefault("search_path", searchPathOf(catalog));
         }
@@ -98,7 +100,7 @@ public final class SubscriptionSession implements AutoCloseable {
         var level = subscription.options().synchronousCommit();
         context.settings.setDefaultUnchecked(
                 "synchronous_commit", level.equals("off") ? "local" : level);
-        changes = new SubscriptionChanges(context, tables);
+        changes = new SubscriptionChanges(context, tables, subscription.newer().runsAsTableOwner());
         status = new SubscriptionStatus(subscription.oid(), session.processId());
         node.subscriptions.put(session.processId(), status);
     }
@@ -204,12 +206,16 @@ public final class SubscriptionSession implements AutoCloseable {
         });
         var list = columns.stream().map(IdentifierQuoting::quote).collect(Collectors.joining(", "));
         client.rows = rows;
-        query(
+        var command =
                 "COPY %s.%s %s FROM STDIN"
                         .formatted(
                                 IdentifierQuoting.quote(name.schema()),
                                 IdentifierQuoting.quote(name.name()),
-                                list.isEmpty() ? "" : "(" + list + ")"));
+                                list.isEmpty() ? "" : "(" + list + ")");
+        guarded(() ->
+                changes.writeTo(
+                        Objects.requireNonNull(context.view().relation(oid)),
+                        () -> session.query(command)));
         client.rows = null;
         commit(position);
         tables.put(oid, lsn);
@@ -312,6 +318,9 @@ public final class SubscriptionSession implements AutoCloseable {
         expectDescriptor();
         if (store().lockOrigin().remoteLsn() != position) {
             throw altered();
+        }
+        if (context.node.transactions().store().allows(Feature.NEWER_REPLICATION)) {
+            context.transaction().changeLog().setOrigin(subscription.oid());
         }
         // Rows come one by one, so the publisher's statement is complete only with its transaction.
         context.transaction().deferred().set(null, true);
