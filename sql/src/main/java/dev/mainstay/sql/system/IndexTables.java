@@ -8,7 +8,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.kind.ConstraintKind;
-import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
@@ -97,7 +96,7 @@ final class IndexTables {
         int parent = relation.inheritance().parentPart(constraint.oid());
         boolean isCheck = constraint.kind() == ConstraintKind.CHECK;
         var cells =
-                new SystemRowBuilder(26)
+                new SystemRowBuilder(28)
                         .oid(constraint.oid())
                         .text(constraint.name())
                         .oid(relation.namespace())
@@ -143,7 +142,9 @@ final class IndexTables {
                     .int2Array(foreign.setColumns())
                     .nulls(1);
         }
-        request.add(cells.text(constraint.expression()));
+        boolean hasPeriod = constraint.hasPeriod() || (index != null && index.isTemporal());
+        request.add(
+                cells.text(constraint.expression()).flag(constraint.isEnforced()).flag(hasPeriod));
     }
 
     /// Returns the operator that compares each column of a foreign key.
@@ -152,19 +153,15 @@ final class IndexTables {
         var operators = new ArrayList<Integer>();
         for (int number : constraint.columns()) {
             int type = relation.column(number).type();
-            var known = request.catalog().type(type);
-            int base = known != null && known.kind() == TypeKind.DOMAIN ? known.base() : type;
-            int compared = base == Oids.VARCHAR ? Oids.TEXT : base;
-            var kind =
-                    known == null
-                            ? null
-                            : known.baseType(oid ->
-                                            Objects.requireNonNull(request.catalog().type(oid)))
-                                    .kind();
-            compared =
-                    kind == TypeKind.RANGE
-                            ? Oids.ANYRANGE
-                            : kind == TypeKind.MULTIRANGE ? Oids.ANYMULTIRANGE : compared;
+            var base = request.catalog().baseType(type);
+            int compared =
+                    base == null
+                            ? type
+                            : switch (base.kind()) {
+                                case RANGE -> Oids.ANYRANGE;
+                                case MULTIRANGE -> Oids.ANYMULTIRANGE;
+                                default -> base.oid() == Oids.VARCHAR ? Oids.TEXT : base.oid();
+                            };
             boolean isPeriod = constraint.hasPeriod() && number == constraint.columns().getLast();
             var equality = BuiltInOperators.exact(isPeriod ? "&&" : "=", compared, compared);
             operators.add(equality == null ? 0 : equality.oid());

@@ -212,7 +212,8 @@ SELECT current_database() AS constraint_catalog, nc.nspname AS constraint_schema
     END::varchar AS constraint_type,
     CASE WHEN c.condeferrable THEN 'YES' ELSE 'NO' END::varchar(3) AS is_deferrable,
     CASE WHEN c.condeferred THEN 'YES' ELSE 'NO' END::varchar(3) AS initially_deferred,
-    'YES'::varchar(3) AS enforced,
+    CASE WHEN NOT c.convalidated AND pg_get_constraintdef(c.oid) LIKE '% NOT ENFORCED' THEN 'NO'
+        ELSE 'YES' END::varchar(3) AS enforced,
     CASE WHEN c.contype = 'u' THEN
         (SELECT CASE WHEN i.indnullsnotdistinct THEN 'NO' ELSE 'YES' END
          FROM pg_index i WHERE i.indexrelid = c.conindid)
