@@ -166,6 +166,13 @@ class AdministratorsTest {
     }
 
     @Test
+    void sharedBuffers_showsTheBlockCache() throws SQLException {
+        var bytes = place.sql("SELECT pg_size_bytes(current_setting('shared_buffers'))");
+        assertThat(Long.parseLong(bytes))
+                .isEqualTo(place.config().storage().blockCacheBytes() / 8192 * 8192);
+    }
+
+    @Test
     void everyGrpcMethod_isClassified_andAClientGetsOnlyTheClientsOnes() {
         var channel = connect(app);
         var open = new ArrayList<String>();

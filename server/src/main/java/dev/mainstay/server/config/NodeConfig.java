@@ -34,6 +34,9 @@ public record NodeConfig(
         long group,
         boolean warmsUp) {
 
+    /// The unit of `shared_buffers`.
+    private static final int PAGE_BYTES = 8192;
+
     /// Returns whether any other machine could read and write all keys, without
     /// `security.insecure`.
     public boolean isOpenToAll() {
@@ -80,6 +83,7 @@ public record NodeConfig(
                                 "ssl_cert_file", Objects.toString(security.certificate, ""),
                                 "ssl_crl_file", Objects.toString(security.revoked, ""),
                                 "ssl_key_file", Objects.toString(security.key, "")));
+        settings.put("shared_buffers", Long.toString(storage.blockCacheBytes / PAGE_BYTES));
         settings.put("ha.history_retention", Long.toString(retention.history.toSeconds()));
         settings.put("ha.history_retention_bytes", Long.toString(retention.historyBytes >> 20));
         return Map.copyOf(settings);

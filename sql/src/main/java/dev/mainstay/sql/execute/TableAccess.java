@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute;
 
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.PastState;
+import dev.mainstay.sql.txn.RelationCounts;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.List;
 
@@ -57,8 +58,10 @@ public interface TableAccess {
     /// Returns the tables of a database as they are in a committed state, for reading on any
     /// thread.
     ///
+    /// @param own counts the rows that are read, for the transaction
     /// @param divided the scan that reads only `range`
-    default TableAccess at(PastState state, int database, Plan divided, KeyRange range) {
+    default TableAccess at(
+            PastState state, int database, RelationCounts own, Plan divided, KeyRange range) {
         throw new AssertionError("no tables here");
     }
 }

@@ -1,21 +1,11 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// This node's counters of table and index use since it started, for `pg_stat_user_tables` and its
 /// relatives.
 public interface TableActivity {
-
-    /// The counters: sequential or index SCANS, rows READ by sequential scans, rows FETCHED by
-    /// index scans, and written rows.
-    enum Kind {
-        SCANS,
-        READ,
-        FETCHED,
-        INSERTED,
-        UPDATED,
-        DELETED
-    }
 
     /// A maintenance command. Its time is recorded, along with the counters at that time.
     enum Event {

@@ -49,6 +49,7 @@ public final class SettingRules {
     public static boolean isOfNode(String name, Supplier<Map<String, String>> systemValues) {
         return switch (name) {
             case "config_file", "data_directory", "hba_file", "listen_addresses" -> true;
+            case "shared_buffers" -> true;
             case "ssl", "ssl_ca_file", "ssl_cert_file", "ssl_crl_file", "ssl_key_file" -> true;
             case "ha.history_retention", "ha.history_retention_bytes", "ha.read_leases" ->
                     !systemValues.get().containsKey(name);

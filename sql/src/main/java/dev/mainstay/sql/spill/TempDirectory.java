@@ -4,6 +4,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -23,18 +28,34 @@ public final class TempDirectory implements Supplier<TempFile> {
 
     private final AtomicLong unmeasured = new AtomicLong();
     private final LongAdder files;
+
+    /// The files that are open. The references are weak, so that a file which nobody closes is
+    /// still freed.
+    final Set<TempFile> open;
+
     private final Path path;
     private final long reserveBytes;
 
     private TempDirectory(Path path, long reserveBytes) {
-        this(path, reserveBytes, new AtomicLong(), new LongAdder());
+        this(
+                path,
+                reserveBytes,
+                new AtomicLong(),
+                new LongAdder(),
+                Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>())));
     }
 
-    private TempDirectory(Path path, long reserveBytes, AtomicLong unsynced, LongAdder files) {
+    private TempDirectory(
+            Path path,
+            long reserveBytes,
+            AtomicLong unsynced,
+            LongAdder files,
+            Set<TempFile> open) {
         this.path = path;
         this.reserveBytes = reserveBytes;
         this.unsynced = unsynced;
         this.files = files;
+        this.open = open;
     }
 
     /// Creates or empties a directory.
@@ -58,7 +79,7 @@ public final class TempDirectory implements Supplier<TempFile> {
 
     /// Returns this directory for files that may take half of the reserve, as deletes may.
     public TempDirectory withHalfReserve() {
-        return new TempDirectory(path, reserveBytes / 2, unsynced, files);
+        return new TempDirectory(path, reserveBytes / 2, unsynced, files, open);
     }
 
     /// Returns how many bytes of the disk are free beyond the reserve; negative if it is in use.
@@ -68,6 +89,15 @@ public final class TempDirectory implements Supplier<TempFile> {
 
     public long filesCreated() {
         return files.sum();
+    }
+
+    /// An open file, as `pg_ls_tmpdir` lists it.
+    ///
+    /// @param writtenMillis the time of the last write, since 1970
+    public record Listed(String name, long size, long writtenMillis) {}
+
+    public List<Listed> list() {
+        return Arrays.stream(open.toArray(new TempFile[0])).map(TempFile::listed).toList();
     }
 
     private Path existingPath() {

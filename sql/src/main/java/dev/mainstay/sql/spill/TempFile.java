@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,15 @@ public final class TempFile implements AutoCloseable {
 
     private static final long SYNC_BYTES = 4 << 20;
 
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
     private final TempDirectory directory;
     private final @Nullable TempFileQuota quota;
     private @Nullable RandomAccessFile file;
     private long size;
     private long unsyncedBytes;
+    private long number;
+    private long writtenMillis;
 
     /// The file's pointer; -1 if it is unknown.
     private long pointer;
@@ -55,6 +60,10 @@ public final class TempFile implements AutoCloseable {
         return size;
     }
 
+    synchronized TempDirectory.Listed listed() {
+        return new TempDirectory.Listed("pgsql_tmp" + number, size, writtenMillis);
+    }
+
     /// Appends the first `length` bytes of an array. After a failure the file is as it was.
     public synchronized void append(byte[] bytes, int length) {
         if (quota != null) {
@@ -73,6 +82,7 @@ public final class TempFile implements AutoCloseable {
                     SqlState.DISK_FULL, "could not write to temporary file: " + e.getMessage());
         }
         size += length;
+        writtenMillis = System.currentTimeMillis();
         pointer = size;
     }
 
@@ -114,6 +124,8 @@ public final class TempFile implements AutoCloseable {
         if (file == null) {
             file = directory.createUnlinked();
             pointer = 0;
+            number = NUMBERS.incrementAndGet();
+            directory.open.add(this);
             if (quota != null) {
                 quota.opened(this);
             }
@@ -143,6 +155,7 @@ public final class TempFile implements AutoCloseable {
         }
         try {
             if (file != null) {
+                directory.open.remove(this);
                 file.close();
             }
         } catch (IOException _) {

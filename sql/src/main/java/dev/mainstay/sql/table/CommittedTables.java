@@ -6,26 +6,33 @@ import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.PastState;
+import dev.mainstay.sql.txn.RelationCounts;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 
 /// The tables as one range of a parallel scan reads them: in a committed state, and without the
 /// session's transaction, which has taken the locks. Belongs to one thread.
 ///
+/// @param own the counters of the transaction
 /// @param divided the scan that reads only `range`
 record CommittedTables(
-        StoredTables tables, PastState state, TableCounts counts, Plan divided, KeyRange range)
+        StoredTables tables,
+        PastState state,
+        TableCounts counts,
+        RelationCounts own,
+        Plan divided,
+        KeyRange range)
         implements TableAccess {
 
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
         return new TableScan(
-                plan, source(plan, execution), execution, counts.of(plan.table().oid()));
+                plan, source(plan, execution), execution, counts.of(plan.table().oid(), own));
     }
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
         return new IndexScan(
-                plan, source(plan, execution), execution, counts.of(plan.index().oid()), null);
+                plan, source(plan, execution), execution, counts.of(plan.index().oid(), own), null);
     }
 
     @SuppressWarnings("ReferenceEquality") // a self-join has equal scans

@@ -12,8 +12,8 @@ import dev.mainstay.sql.index.VectorTokenizer;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.LargeValue;
-import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -262,7 +262,7 @@ final class NearestScan implements Rows {
 
     @Override
     public void close() {
-        counts.add(TableActivity.Kind.FETCHED, read);
+        counts.add(Kind.FETCHED, read);
         read = 0;
         search = null;
         if (entries != null) {

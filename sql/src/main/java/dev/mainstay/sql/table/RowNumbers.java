@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.txn.RelationCounts;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -26,7 +27,7 @@ public final class RowNumbers {
     /// By the oid of the database.
     final Map<Integer, TableCounts> counts = new ConcurrentHashMap<>();
 
-    private final TableCounts.Counts uncounted = new TableCounts().of(0);
+    private final TableCounts.Counts uncounted = new TableCounts().of(0, new RelationCounts());
 
     public RowNumbers(TransactionManager transactions) {
         this.transactions = transactions;
@@ -40,7 +41,7 @@ public final class RowNumbers {
     TableCounts.Counts counts(Transaction transaction, int relation) {
         return transaction.dryRun.isRunning()
                 ? uncounted
-                : counts(transaction.databaseOid()).of(relation);
+                : counts(transaction.databaseOid()).of(relation, transaction.counts);
     }
 
     /// Returns the numbers for the rows that one statement inserts. A statement that has inserted

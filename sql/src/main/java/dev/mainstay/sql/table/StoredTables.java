@@ -23,9 +23,10 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.service.IndexChecks;
 import dev.mainstay.sql.service.TableActivity;
-import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.CommittedCursor;
 import dev.mainstay.sql.txn.PastState;
+import dev.mainstay.sql.txn.RelationCounts;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
@@ -135,8 +136,9 @@ public final class StoredTables implements TableAccess {
     }
 
     @Override
-    public TableAccess at(PastState state, int database, Plan divided, KeyRange range) {
-        return new CommittedTables(this, state, numbers.counts(database), divided, range);
+    public TableAccess at(
+            PastState state, int database, RelationCounts own, Plan divided, KeyRange range) {
+        return new CommittedTables(this, state, numbers.counts(database), own, divided, range);
     }
 
     /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.txn.RelationCounts;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts this node's scans and writes of each table and index, in memory. Thread-safe.
+/// Totals this node's scans and writes of each table and index, in memory. Thread-safe.
 final class TableCounts implements TableActivity {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
@@ -18,14 +20,14 @@ final class TableCounts implements TableActivity {
     /// Fewer inserts outdate no plan.
     private static final long GROWTH_MIN = 500;
 
-    private final Map<Integer, Counts> known = new ConcurrentHashMap<>();
+    private final Map<Integer, Totals> known = new ConcurrentHashMap<>();
 
     /// How often an event has happened to a relation, when it happened last, and the counts at that
     /// time.
     private record Mark(long times, long millis, Map<Kind, Long> counts) {}
 
-    /// The counters of one table or index.
-    static final class Counts {
+    /// The node's counters of one table or index.
+    private static final class Totals {
 
         private final Map<Kind, LongAdder> numbers = new EnumMap<>(Kind.class);
         private final Map<Event, Mark> marks = new ConcurrentHashMap<>();
@@ -36,7 +38,7 @@ final class TableCounts implements TableActivity {
         /// When `plannedInserts` was last exceeded, or null. Volatile: any session writes it.
         private volatile @Nullable Long grownNanos;
 
-        private Counts() {
+        private Totals() {
             for (var kind : Kind.values()) {
                 numbers.put(kind, new LongAdder());
             }
@@ -45,19 +47,36 @@ final class TableCounts implements TableActivity {
         private LongAdder number(Kind kind) {
             return Objects.requireNonNull(numbers.get(kind));
         }
+    }
+
+    /// Counts the use of one table or index, for the node and for one transaction.
+    static final class Counts {
+
+        private final Totals ofNode;
+        private final RelationCounts.Counters ofTransaction;
+
+        private Counts(Totals ofNode, RelationCounts.Counters ofTransaction) {
+            this.ofNode = ofNode;
+            this.ofTransaction = ofTransaction;
+        }
 
         void add(Kind kind) {
-            number(kind).increment();
+            add(kind, 1);
         }
 
         void add(Kind kind, long more) {
             if (more != 0) {
-                number(kind).add(more);
+                ofNode.number(kind).add(more);
+                ofTransaction.add(kind, more);
             }
         }
     }
 
-    Counts of(int relation) {
+    Counts of(int relation, RelationCounts transaction) {
+        return new Counts(of(relation), transaction.of(relation));
+    }
+
+    private Totals of(int relation) {
         var counts = known.get(relation);
         if (counts != null) {
             return counts;
@@ -65,7 +84,7 @@ final class TableCounts implements TableActivity {
         if (known.size() >= COUNT_MAX) {
             known.clear();
         }
-        return known.computeIfAbsent(relation, _ -> new Counts());
+        return known.computeIfAbsent(relation, _ -> new Totals());
     }
 
     @Override
@@ -85,7 +104,7 @@ final class TableCounts implements TableActivity {
 
     @Override
     public void count(int relation, Kind kind, long more) {
-        of(relation).add(kind, more);
+        of(relation).number(kind).add(more);
     }
 
     @Override
@@ -107,7 +126,7 @@ final class TableCounts implements TableActivity {
         return grown != null && grown - nanos > 0;
     }
 
-    private static void noteGrowth(Counts counts) {
+    private static void noteGrowth(Totals counts) {
         if (counts.number(Kind.INSERTED).sum() > counts.plannedInserts.get()) {
             counts.grownNanos = System.nanoTime();
             counts.plannedInserts.set(Long.MAX_VALUE);

@@ -6,8 +6,8 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.KeyCursor;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// Reads all rows of a table in key order. PostgreSQL's counterpart is `nodeSeqscan.c`.

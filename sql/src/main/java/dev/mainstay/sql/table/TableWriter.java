@@ -8,7 +8,7 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;

@@ -12,8 +12,8 @@ import dev.mainstay.sql.plan.IndexBoundValues;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.type.PgArray;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,7 +175,7 @@ final class TokenScan implements Rows {
 
     @Override
     public void close() {
-        counts.add(TableActivity.Kind.FETCHED, read);
+        counts.add(Kind.FETCHED, read);
         read = 0;
         if (found != null) {
             found.close();

@@ -53,6 +53,7 @@ public final class Transaction {
     private final TablesInUse tables;
 
     public final WriteCounts written = new WriteCounts();
+    public final RelationCounts counts = new RelationCounts();
     private final DeferredChecks deferred;
     private final TransactionSnapshots snapshots = new TransactionSnapshots();
     private final KeyLocks keyLocks;

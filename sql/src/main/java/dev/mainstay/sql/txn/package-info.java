@@ -8,9 +8,9 @@
 ///   [CommittedCursor], [StoredValue], [NewestRows], [Isolation], [ReadProof], [LeaderSnapshots],
 ///   [ExportedSnapshots], [SnapshotTooOld], [PastState], [PointInTime], [LargeObjectDescriptors],
 ///   [NewerIndexes].
-/// - Writing: [WriteBuffer], [WriteCounts], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
-///   [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges], [ReadRanges],
-///   [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
+/// - Writing: [WriteBuffer], [WriteCounts], [RelationCounts], [ReadSet], [Savepoints],
+///   [DeferredChecks], [RowMoves], [PrivateRanges], [PrivateRange], [DeadRanges], [RetainedRanges],
+///   [ReadRanges], [BufferedEffects], [BeforeImages], [ReusedKeys], [MoveCleanup].
 /// - Which locks a transaction takes: [KeyLocks], [WriterLocks], [TablesInUse], [SlotLock],
 ///   [LoadLocks].
 /// - Committing: [TransactionCommit], [RangeValidation], [IntentStaging], [IdempotentAttempts],

@@ -96,6 +96,28 @@ CREATE VIEW pg_stat_user_tables AS
 SELECT * FROM pg_stat_all_tables
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
 
+CREATE VIEW pg_stat_xact_all_tables AS
+SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
+    pg_stat_get_xact_numscans(c.oid) AS seq_scan,
+    pg_stat_get_xact_tuples_returned(c.oid) AS seq_tup_read,
+    (SELECT sum(pg_stat_get_xact_numscans(x.indexrelid))::bigint
+        FROM pg_index x WHERE x.indrelid = c.oid) AS idx_scan,
+    (SELECT sum(pg_stat_get_xact_tuples_fetched(x.indexrelid))::bigint
+        FROM pg_index x WHERE x.indrelid = c.oid) AS idx_tup_fetch,
+    pg_stat_get_xact_tuples_inserted(c.oid) AS n_tup_ins,
+    pg_stat_get_xact_tuples_updated(c.oid) AS n_tup_upd,
+    pg_stat_get_xact_tuples_deleted(c.oid) AS n_tup_del, 0::bigint AS n_tup_hot_upd
+FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE c.relkind IN ('r', 't', 'm', 'p');
+
+CREATE VIEW pg_stat_xact_sys_tables AS
+SELECT * FROM pg_stat_xact_all_tables
+WHERE schemaname IN ('pg_catalog', 'information_schema') OR schemaname ~ '^pg_toast';
+
+CREATE VIEW pg_stat_xact_user_tables AS
+SELECT * FROM pg_stat_xact_all_tables
+WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
+
 CREATE VIEW pg_statio_all_tables AS
 SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
     0::bigint AS heap_blks_read, 0::bigint AS heap_blks_hit, 0::bigint AS idx_blks_read,

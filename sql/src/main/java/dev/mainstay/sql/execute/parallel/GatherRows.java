@@ -156,6 +156,7 @@ public final class GatherRows implements Rows {
                         .at(
                                 PastState.of(view, view.position().revision()),
                                 transaction.databaseOid(),
+                                transaction.counts,
                                 scan,
                                 ranges.get(range).keys);
         return execution.fork(env, tables, memory, steps.opener(scan));

@@ -9,6 +9,7 @@ import dev.mainstay.sql.memory.ParallelWorkers;
 import dev.mainstay.sql.plan.tree.Fragment;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.PastState;
+import dev.mainstay.sql.txn.RelationCounts;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.mvcc.ByteSource;
@@ -110,7 +111,11 @@ public record RangeServer(
                         isLate::get);
         var execution =
                 new Execution(
-                        env, null, tables.at(state, database, scan, keys), new Object[0], memory);
+                        env,
+                        null,
+                        tables.at(state, database, new RelationCounts(), scan, keys),
+                        new Object[0],
+                        memory);
         var opened = steps.apply(fragment);
         execution.begin(parameters, opened.opener(scan));
         return new RangeRun(env, execution, opened);

@@ -3,12 +3,15 @@ package dev.mainstay.sql.function.cluster;
 import static dev.mainstay.sql.function.cluster.MemberFunctions.cluster;
 
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,6 +30,8 @@ public final class ControlFunctions {
     /// ids for frozen transactions.
     private static final long FIRST_NORMAL = 3;
 
+    private static final int DEFAULT_TABLESPACE = 1663;
+    private static final int GLOBAL_TABLESPACE = 1664;
     private static final int MONITOR = 3373;
     private static final int CONTROL_VERSION = 1300;
     private static final int CATALOG_VERSION = 202_209_061;
@@ -38,6 +43,8 @@ public final class ControlFunctions {
                 .zero("pg_control_system", ControlFunctions::system)
                 .zero("pg_control_recovery", ControlFunctions::recovery)
                 .rows("pg_ls_waldir", (call, _) -> logFiles(call))
+                .rows("pg_ls_tmpdir_noargs", (call, _) -> tempFiles(call, DEFAULT_TABLESPACE))
+                .rows("pg_ls_tmpdir_1arg", (call, a) -> tempFiles(call, (long) value(a[0])))
                 .rows("pg_ls_archive_statusdir", (_, _) -> NOTHING.iterator())
                 .one("xid_age", (_, id) -> (long) value(id) < FIRST_NORMAL ? Integer.MAX_VALUE : 0)
                 .one("mxid_age", (_, _) -> 0)
@@ -51,21 +58,47 @@ public final class ControlFunctions {
                                         .end());
     }
 
-    /// Implements `pg_ls_waldir`, which only superusers and members of `pg_monitor` may call.
     private static Iterator<@Nullable Object> logFiles(CallSite call) {
-        if (!call.env().session().identity().isMemberOf(MONITOR)) {
-            throw SqlErrors.denied("permission denied for function pg_ls_waldir");
-        }
+        requireMonitor(call, "pg_ls_waldir");
         var rows = new ArrayList<@Nullable Object>();
         for (var file : cluster(call).logFiles()) {
-            rows.add(
-                    new Row()
-                            .add(Oids.TEXT, file.name())
-                            .add(Oids.INT8, file.size())
-                            .add(Oids.TIMESTAMPTZ, file.micros())
-                            .end());
+            rows.add(fileRow(file.name(), file.size(), file.micros()));
         }
         return rows.iterator();
+    }
+
+    /// Lists the node's open temporary files. As in PostgreSQL, both tablespaces share them.
+    private static Iterator<@Nullable Object> tempFiles(CallSite call, long tablespace) {
+        requireMonitor(call, "pg_ls_tmpdir");
+        if (tablespace != DEFAULT_TABLESPACE && tablespace != GLOBAL_TABLESPACE) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "tablespace with OID " + tablespace + " does not exist");
+        }
+        var rows = new ArrayList<@Nullable Object>();
+        for (var file : call.env().session().current().transaction().tempDirectory().list()) {
+            long seconds = file.writtenMillis() / 1_000;
+            rows.add(
+                    fileRow(
+                            file.name(),
+                            file.size(),
+                            Timestamps.UNIX_EPOCH + seconds * Timestamps.SECOND));
+        }
+        return rows.iterator();
+    }
+
+    private static void requireMonitor(CallSite call, String function) {
+        if (!call.env().session().identity().isMemberOf(MONITOR)) {
+            throw SqlErrors.denied("permission denied for function " + function);
+        }
+    }
+
+    private static PgRecord fileRow(String name, long size, long micros) {
+        return new Row()
+                .add(Oids.TEXT, name)
+                .add(Oids.INT8, size)
+                .add(Oids.TIMESTAMPTZ, micros)
+                .end();
     }
 
     /// A row that is filled from left to right.

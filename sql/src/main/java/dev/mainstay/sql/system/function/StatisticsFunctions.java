@@ -8,7 +8,8 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.service.TableActivity.Event;
-import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.txn.RelationCounts.Kind;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -78,10 +79,8 @@ final class StatisticsFunctions {
         count(builtins, "tuples_inserted", Kind.INSERTED);
         count(builtins, "tuples_updated", Kind.UPDATED);
         count(builtins, "tuples_deleted", Kind.DELETED);
-        builtins.one(
-                        "pg_stat_get_tuples_returned",
-                        (call, oid) -> count(call, oid, Kind.READ) + count(call, oid, Kind.FETCHED))
-                .one("pg_stat_get_live_tuples", StatisticsFunctions::liveRows)
+        count(builtins, "tuples_returned", Kind.READ, Kind.FETCHED);
+        builtins.one("pg_stat_get_live_tuples", StatisticsFunctions::liveRows)
                 .one("pg_stat_get_mod_since_analyze", StatisticsFunctions::modifiedRows)
                 .one(
                         "pg_stat_get_ins_since_vacuum",
@@ -109,10 +108,6 @@ final class StatisticsFunctions {
         for (var name : List.of("tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
             builtins.one("pg_stat_get_xact_" + name, (_, _) -> 0L);
         }
-    }
-
-    private static long count(CallSite call, @Nullable Object relation, Kind kind) {
-        return activity(call).count(ResultValues.oid(relation), kind);
     }
 
     private static Object liveRows(CallSite call, @Nullable Object oid) {
@@ -150,8 +145,23 @@ final class StatisticsFunctions {
                         });
     }
 
-    private static void count(Builtins builtins, String name, Kind kind) {
-        builtins.one("pg_stat_get_" + name, (call, oid) -> count(call, oid, kind));
+    /// Registers the functions that sum some counters of the node, and of the current transaction.
+    private static void count(Builtins builtins, String name, Kind... kinds) {
+        builtins.one(
+                "pg_stat_get_" + name,
+                (call, oid) ->
+                        Arrays.stream(kinds)
+                                .mapToLong(
+                                        kind -> activity(call).count(ResultValues.oid(oid), kind))
+                                .sum());
+        builtins.one(
+                "pg_stat_get_xact_" + name,
+                (call, oid) -> {
+                    var own = call.env().session().current().transaction().counts;
+                    return Arrays.stream(kinds)
+                            .mapToLong(kind -> own.count(ResultValues.oid(oid), kind))
+                            .sum();
+                });
     }
 
     private static TableActivity activity(CallSite call) {
