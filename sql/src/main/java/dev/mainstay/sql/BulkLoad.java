@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.copy.CopyReader;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -23,6 +24,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.table.StoredTables;
@@ -236,8 +238,17 @@ final class BulkLoad implements Rows {
     }
 
     static Expr analyze(Relation table, Expression where, StatementContext work) {
-        return analyzer(work)
-                .analyzeExpression(where, table, DdlExpressionKind.COPY_WHERE, Oids.BOOL, -1);
+        var condition =
+                analyzer(work)
+                        .analyzeExpression(
+                                where, table, DdlExpressionKind.COPY_WHERE, Oids.BOOL, -1);
+        if (ExprTree.contains(
+                condition,
+                part -> part instanceof Expr.Var column && VirtualColumns.isIn(table, column))) {
+            throw SqlErrors.invalidColumnReference(
+                    "generated columns are not supported in COPY FROM WHERE conditions");
+        }
+        return condition;
     }
 
     private static Expr ofRow(Expr expression) {

@@ -20,6 +20,7 @@ import dev.mainstay.sql.policy.PolicyRewrite;
 import dev.mainstay.sql.policy.VisibleRows;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.service.DomainConstraints;
 import dev.mainstay.sql.service.TableRules;
 import dev.mainstay.sql.table.StoredTables;
@@ -50,6 +51,11 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                 .readExpression(sql, table, DdlExpressionKind.CHECK, type, typmod);
     }
 
+    private static VirtualColumns virtualColumns(CatalogView catalog, Relation table) {
+        return new VirtualColumns(
+                table, (own, sql, type, typmod) -> read(catalog, own, sql, type, typmod));
+    }
+
     @Override
     public Plan.RowRules of(Relation table) {
         return RowRuleReader.read(table, new SessionPlanContext(env, tables));
@@ -75,7 +81,7 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
         var condition =
                 new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
                         .readTriggerCondition(sql, table);
-        return slots(simplified(condition), table);
+        return slots(simplified(virtualColumns(env.catalog(), table).expand(condition)), table);
     }
 
     @Override
@@ -85,7 +91,9 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                 new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
                         .readExpression(
                                 sql, table, DdlExpressionKind.PUBLICATION_WHERE, Oids.BOOL, -1);
-        var condition = RowRuleReader.row(table, simplified(analyzed));
+        var condition =
+                RowRuleReader.row(
+                        table, simplified(virtualColumns(catalog, table).expand(analyzed)));
         // A row filter calls only immutable built-in functions, so it needs no transaction and
         // opens nothing.
         var memory = new StatementMemory(0, Runtime.getRuntime().maxMemory() / 8);
@@ -107,7 +115,8 @@ final class DescriptorAnalyzer implements TableRules, DomainConstraints {
                 env.catalog(), env.session().identity().currentRole(), policies.accesses());
         var plan =
                 Planner.plan(
-                        VisibleRows.query(conditions, past), new SessionPlanContext(env, tables));
+                        VisibleRows.query(conditions, virtualColumns(env.catalog(), past)),
+                        new SessionPlanContext(env, tables));
         var transaction = env.session().current().transaction();
         return row -> {
             var memory = new StatementMemory(POLICY_MEMORY, Runtime.getRuntime().maxMemory() / 8);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.session.Session;
@@ -142,6 +143,7 @@ alter role all set work_mem = '8MB'
                 type.isNotNull(),
                 sql,
                 type.checks(),
-                type.references());
+                type.references(),
+                NotNull.PLAIN);
     }
 }

@@ -129,6 +129,10 @@ public enum Feature {
     /// Temporal keys, constraints that are NOT ENFORCED, and the exclusion constraints and NOT
     /// VALID foreign keys of partitioned tables.
     NEWER_CONSTRAINTS(4, "a constraint of PostgreSQL 17 or later"),
+    /// A generated column that is computed when it is read, and takes no space in a row.
+    VIRTUAL_COLUMNS(4, "a virtual generated column"),
+    /// The name, the comment, NOT VALID and NO INHERIT of a NOT NULL constraint.
+    NOT_NULL_CONSTRAINTS(4, "this form of a NOT NULL constraint"),
     /// Statistics objects, and what ANALYZE computes for them.
     EXTENDED_STATISTICS(4, "CREATE STATISTICS"),
 

@@ -22,10 +22,13 @@ record SourceTable(
             """;
 
     /// Whether the table `c` has a replica identity that can be published. Only version 18 and
-    /// later send a key's generated columns. The expression locks no table.
+    /// later send a key's generated columns. Version 18 refuses every UPDATE of a published table
+    /// whose identity FULL includes a virtual column. The expression locks no table.
     static final String HAS_IDENTITY =
             """
-            (relreplident = 'f' OR EXISTS (SELECT FROM pg_index
+            (relreplident = 'f' AND NOT EXISTS (SELECT FROM pg_attribute
+                WHERE attrelid = c.oid AND attgenerated = 'v')
+            OR EXISTS (SELECT FROM pg_index
                 WHERE indrelid = c.oid AND indisvalid AND indimmediate
                     AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END
                     AND (current_setting('server_version_num')::int >= 180000

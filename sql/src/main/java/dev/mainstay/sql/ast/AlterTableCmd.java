@@ -18,10 +18,17 @@ public sealed interface AlterTableCmd {
     /// SET DEFAULT, or DROP DEFAULT if `def` is null.
     record ColumnDefault(String name, @Nullable Expression def) implements AlterTableCmd {}
 
-    /// @param constraintName the name in `ADD CONSTRAINT name NOT NULL`
-    record SetNotNull(String name, @Nullable String constraintName) implements AlterTableCmd {}
+    record SetNotNull(String name) implements AlterTableCmd {}
+
+    /// `ADD [CONSTRAINT name] NOT NULL column`.
+    record AddNotNull(Constraint def) implements AlterTableCmd {}
+
+    /// `ALTER CONSTRAINT name [NO] INHERIT`.
+    record AlterInheritance(String name, boolean isNoInherit) implements AlterTableCmd {}
 
     record DropNotNull(String name) implements AlterTableCmd {}
+
+    record SetExpression(String name, Expression def) implements AlterTableCmd {}
 
     record DropExpression(String name, boolean missingOk) implements AlterTableCmd {}
 

@@ -105,7 +105,7 @@ public sealed interface ObjectStmt extends Statement {
             implements ObjectStmt {}
 
     /// ALTER DOMAIN. SET_DEFAULT with a null `def` drops the default. `name` is the constraint to
-    /// drop or validate.
+    /// drop or validate, or the name for NOT NULL.
     record AlterDomainStmt(
             AlterDomainAction subtype,
             List<String> typeName,

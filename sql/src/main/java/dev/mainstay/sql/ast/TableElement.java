@@ -69,7 +69,13 @@ public sealed interface TableElement {
             @Nullable ForeignKey fk,
             Attributes attributes,
             int location)
-            implements TableElement, TableElementConstraintBuilder.With {}
+            implements TableElement, TableElementConstraintBuilder.With {
+
+        /// Returns whether this is GENERATED without STORED, which has the option `virtual`.
+        public boolean isVirtual() {
+            return contype == ConstrType.GENERATED && !options.isEmpty();
+        }
+    }
 
     /// The clauses that may follow a constraint.
     ///

@@ -301,6 +301,7 @@ public final class CatalogCodec {
                 .list(type.checks(), CatalogCodec::check)
                 .since(Feature.DOMAIN_REFERENCES)
                 .list(type.references(), RelationCodec::reference);
+        NotNull.write(to, type.notNull());
     }
 
     private static UserType type(CatalogFieldReader from) {
@@ -319,7 +320,8 @@ public final class CatalogCodec {
                 from.flag(),
                 from.optional(),
                 from.list(CatalogCodec::check),
-                from.list(RelationCodec::reference));
+                from.list(RelationCodec::reference),
+                NotNull.read(from));
     }
 
     private static void label(CatalogFieldWriter to, EnumValue label) {

@@ -159,6 +159,10 @@ final class CatalogContents {
         switch (object) {
             case Relation relation -> {
                 index(relation, isAdded ? relation : null);
+                relation.columns().stream()
+                        .map(column -> column.notNull().name())
+                        .filter(name -> !name.isEmpty())
+                        .forEach(name -> constraint(relation.namespace(), name, key, value));
                 relation.constraints()
                         .forEach(c -> constraint(relation.namespace(), c.name(), key, value));
             }

@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// A column; a row of `pg_attribute`.
 ///
 /// @param number the attribute number, from 1
+/// @param isNotNull whether no row has a null. It is false while the constraint is NOT VALID
 /// @param defaultText the default as SQL; with `isGenerated`, the expression of GENERATED ALWAYS AS
 /// @param missing the value in rows that are older than the column, as text; null for NULL
 /// @param dimensions the declared dimensions of an array type; only shown
 /// @param settings those of SET STATISTICS, STORAGE, COMPRESSION (by these names in lower case) and
 ///   SET (…); only shown
+/// @param isVirtual whether a generated column is computed when it is read. Rows hold a null for it
 @Copyable
 public record Column(
         int number,
@@ -27,7 +29,9 @@ public record Column(
         @Nullable String missing,
         int collation,
         int dimensions,
-        Map<String, String> settings)
+        Map<String, String> settings,
+        boolean isVirtual,
+        NotNull notNull)
         implements ColumnBuilder.With {
 
     /// Returns a new column that may be null, and has no default and no collation.
@@ -45,6 +49,22 @@ public record Column(
                 null,
                 0,
                 0,
-                Map.of());
+                Map.of(),
+                false,
+                NotNull.PLAIN);
+    }
+
+    /// Returns whether the column has a NOT NULL constraint, which need not be valid.
+    public boolean rejectsNull() {
+        return isNotNull || notNull.isNotValid();
+    }
+
+    /// Returns whether the column has a NOT NULL constraint that children must have too.
+    public boolean passesNotNullDown() {
+        return rejectsNull() && !notNull.isNoInherit();
+    }
+
+    public Column withoutNotNull() {
+        return withIsNotNull(false).withNotNull(NotNull.PLAIN);
     }
 }

@@ -213,4 +213,13 @@ public record Relation(
         }
         return null;
     }
+
+    public boolean hasVirtualColumns() {
+        for (var column : columns) {
+            if (column.isVirtual()) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

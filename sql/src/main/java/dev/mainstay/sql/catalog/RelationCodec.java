@@ -197,7 +197,10 @@ final class RelationCodec {
                 .number(column.collation())
                 .uses(Feature.COLLATIONS, Collation.isNew(column.collation()))
                 .number(column.dimensions())
-                .texts(column.settings());
+                .texts(column.settings())
+                .since(Feature.VIRTUAL_COLUMNS)
+                .flag(column.isVirtual());
+        NotNull.write(to, column.notNull());
     }
 
     private static Column column(CatalogFieldReader from) {
@@ -215,7 +218,9 @@ final class RelationCodec {
                         from.optional(),
                         from.number(),
                         from.number(),
-                        from.texts());
+                        from.texts(),
+                        from.flag(),
+                        NotNull.read(from));
         // Equal settings may be in another order, which users see.
         return column.settings().isEmpty() ? SharedParts.of(column) : column;
     }

@@ -33,7 +33,8 @@ public record UserType(
         boolean isNotNull,
         @Nullable String defaultText,
         List<Check> checks,
-        List<Relation.Reference> references)
+        List<Relation.Reference> references,
+        NotNull notNull)
         implements CatalogObject, UserTypeBuilder.With {
 
     public UserType {
@@ -65,6 +66,7 @@ public record UserType(
                                                                         == reference.dependent()))
                                 .toList())
                 .isNotNull(isNotNull)
+                .notNull(isNotNull ? notNull : NotNull.PLAIN)
                 .defaultText(defaultText)
                 .build();
     }

@@ -26,7 +26,7 @@ final class ChangeFormat {
     /// The names of the primary key's columns.
     final PgArray key;
 
-    /// The names of all columns, and of their types.
+    /// The names of all stored columns, and of their types.
     final PgArray columns;
 
     final PgArray types;
@@ -41,7 +41,10 @@ final class ChangeFormat {
         name = TableFilter.Name.of(table, catalog);
         var names = new RegTypeNames(catalog);
         formats = Formats.DEFAULT.withNames(names);
-        var present = table.columns().stream().filter(column -> !column.isDropped()).toList();
+        var present =
+                table.columns().stream()
+                        .filter(column -> !column.isDropped() && !column.isVirtual())
+                        .toList();
         numbers = present.stream().mapToInt(Column::number).toArray();
         columns = texts(present.stream().map(Column::name).toArray());
         types =

@@ -84,6 +84,7 @@ public final class DdlStatement {
             if (relation.isPartitioned()) {
                 PartitionedTableRules.checkParts(relation);
             }
+            VirtualColumnRules.checkParts(relation, view());
             beginStorage(relation);
         }
         var before = editor.current(object);

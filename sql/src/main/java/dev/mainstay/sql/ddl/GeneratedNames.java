@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.DefaultNames;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
-import dev.mainstay.sql.type.Texts;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// Generates names for unnamed objects as PostgreSQL does: `table_column_label`, with a number if
 /// that is taken.
 public final class GeneratedNames {
-
-    public static final int NAME_MAX = 63;
 
     /// Its catalog is read for every name, since a name that the statement has dropped is free
     /// again.
@@ -78,9 +76,9 @@ public final class GeneratedNames {
     }
 
     private String firstFree(String first, @Nullable String second, String label, Taken taken) {
-        var name = join(first, second, label);
+        var name = DefaultNames.join(first, second, label);
         for (int pass = 1; taken.isTaken(name); pass++) {
-            name = join(first, second, label + pass);
+            name = DefaultNames.join(first, second, label + pass);
         }
         reserved.add(name);
         return name;
@@ -88,39 +86,6 @@ public final class GeneratedNames {
 
     private boolean hasConstraint(int namespace, String name) {
         return ddl.view().hasConstraint(namespace, name);
-    }
-
-    /// Returns `first_second_label`, truncated to the limit for names. The longer part is shortened
-    /// first.
-    public static String join(String first, @Nullable String second, String label) {
-        int room = NAME_MAX - 1 - Texts.byteLength(label);
-        int left = Texts.byteLength(first);
-        int right = 0;
-        if (second != null) {
-            room--;
-            right = Texts.byteLength(second);
-        }
-        while (left + right > room) {
-            if (left > right) {
-                left--;
-            } else {
-                right--;
-            }
-        }
-        var name = new StringBuilder(cut(first, left));
-        if (second != null) {
-            name.append('_').append(cut(second, right));
-        }
-        return name.append('_').append(label).toString();
-    }
-
-    /// Returns the longest prefix of at most this many bytes.
-    public static String cut(String text, int bytes) {
-        int end = text.length();
-        while (Texts.byteLength(text.substring(0, end)) > bytes) {
-            end = text.offsetByCodePoints(end, -1);
-        }
-        return text.substring(0, end);
     }
 
     /// Joins column names into the middle part of a name.
@@ -131,7 +96,7 @@ public final class GeneratedNames {
                 joined.append('_');
             }
             joined.append(column);
-            if (joined.length() >= NAME_MAX + 1) {
+            if (joined.length() >= DefaultNames.NAME_MAX + 1) {
                 break;
             }
         }

@@ -113,7 +113,7 @@ final class AlterActionParser {
         if (ConstraintParser.isTableConstraint(t)) {
             var constraint = ConstraintParser.ofTable(t);
             return constraint.contype() == ConstrType.NOTNULL
-                    ? new SetNotNull(constraint.keys().getFirst(), constraint.conname())
+                    ? new AlterTableCmd.AddNotNull(constraint)
                     : new AddConstraint(constraint);
         }
         t.accept(COLUMN);
@@ -139,6 +139,10 @@ final class AlterActionParser {
         t.skip();
         if (t.accept(CONSTRAINT)) {
             var name = NameParser.column(t);
+            boolean isNoInherit = t.accept(NO, INHERIT);
+            if (isNoInherit || t.accept(INHERIT)) {
+                return new AlterTableCmd.AlterInheritance(name, isNoInherit);
+            }
             return ConstraintParser.altered(t, name);
         }
         t.accept(COLUMN);
@@ -204,7 +208,14 @@ final class AlterActionParser {
             case NOT -> {
                 t.skip(2);
                 t.expect(NULL);
-                yield new SetNotNull(name, null);
+                yield new SetNotNull(name);
+            }
+            case EXPRESSION -> {
+                t.skip(2);
+                t.expect(AS, LPAREN);
+                var value = ExpressionParser.any(t);
+                t.expect(RPAREN);
+                yield new AlterTableCmd.SetExpression(name, value);
             }
             case STATISTICS -> {
                 t.skip(2);

@@ -3,7 +3,6 @@ package dev.mainstay.sql.parse;
 import static dev.mainstay.sql.parse.Token.*;
 
 import dev.mainstay.sql.ast.AlterTableCmd.AlterConstraint;
-import dev.mainstay.sql.ast.Constant;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.TableElement.Attributes;
@@ -82,21 +81,11 @@ final class ConstraintParser {
         };
     }
 
-    /// Returns `NOT NULL column`. A column's flag holds for all rows and all children, so with NOT
-    /// VALID or NO INHERIT the constraint is a CHECK. IS NOT NULL would test the fields of a row.
     private static Constraint notNull(
             @Nullable String name, String column, Attributes attributes, int location) {
-        if (attributes.equals(Attributes.NONE)) {
-            return plain(ConstrType.NOTNULL, name, null, location).withKeys(List.of(column));
-        }
-        var test =
-                new Expression.AExpr(
-                        Expression.AExprKind.DISTINCT,
-                        List.of("="),
-                        new Expression.ColumnRef(List.of(column), false, location),
-                        new Expression.AConst(new Constant.NullValue(), location),
-                        location);
-        return plain(ConstrType.CHECK, name, test, location).withAttributes(attributes);
+        return plain(ConstrType.NOTNULL, name, null, location)
+                .withKeys(List.of(column))
+                .withAttributes(attributes);
     }
 
     private static Constraint plain(
@@ -434,11 +423,15 @@ final class ConstraintParser {
             return identity(t, name, when, location);
         }
         var value = expression(t, ConstrType.GENERATED, name, location);
-        t.expect(STORED);
+        var options = new ArrayList<DefElem>();
+        if (!t.accept(STORED)) {
+            var _ = JsonClauseParser.acceptWord(t, "virtual");
+            options.add(DefinitionParser.option("virtual", "true", location));
+        }
         if (when != IdentityKind.ALWAYS) {
             throw Tokens.error("for a generated column, GENERATED ALWAYS must be specified", place);
         }
-        return generated(ConstrType.GENERATED, name, value.rawExpr(), when, List.of(), location);
+        return generated(ConstrType.GENERATED, name, value.rawExpr(), when, options, location);
     }
 
     /// Parses an identity column, starting at the options of its sequence.

@@ -184,9 +184,9 @@ final class TypeParser {
             case ADD -> {
                 t.skip();
                 if (t.is(NOT) || (t.is(CONSTRAINT) && t.peek(2) == NOT)) {
-                    var _ = DefinitionParser.name(t, CONSTRAINT);
+                    var given = DefinitionParser.name(t, CONSTRAINT);
                     t.expect(NOT, NULL);
-                    return domain(AlterDomainAction.SET_NOT_NULL, name, null, null, null);
+                    return domain(AlterDomainAction.SET_NOT_NULL, name, given, null, null);
                 }
                 return domain(ADD_CONSTRAINT, name, null, null, ConstraintParser.ofTable(t));
             }

@@ -16,6 +16,7 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,8 @@ final class FastPath {
         var table = entry.descriptor(context.catalog());
         if (table == null
                 || table.kind() != RelationKind.TABLE
-                || ChildPaths.isNeeded(entry, table, context.catalog())) {
+                || ChildPaths.isNeeded(entry, table, context.catalog())
+                || (table.hasVirtualColumns() && readsVirtualColumn(query, table))) {
             return null;
         }
         var primary = table.rowIndex();
@@ -60,6 +62,18 @@ final class FastPath {
                         ? null
                         : new FastPath(query, context, table, entry.alias()).plan(primary);
         return plan == null || hasFailingConstant(query, context) ? null : plan;
+    }
+
+    private static boolean readsVirtualColumn(Query query, Relation table) {
+        var expressions = new ArrayList<Expr>();
+        QueryTree.each(query, expressions::add);
+        return expressions.stream()
+                .anyMatch(expression ->
+                        ExprTree.contains(
+                                expression,
+                                part ->
+                                        part instanceof Expr.Var column
+                                                && VirtualColumns.isIn(table, column)));
     }
 
     /// Returns whether a built-in call on constants fails, as the cast of too long a text does. The

@@ -139,6 +139,9 @@ final class JoinTreeBuilder {
     }
 
     JoinTree entry(int entry, boolean isNullable) {
+        if (!isNullable) {
+            level.virtualColumns.markPresent(entry);
+        }
         var member = level.member(entry);
         return switch (member.entry()) {
             case RangeEntry.Subquery e

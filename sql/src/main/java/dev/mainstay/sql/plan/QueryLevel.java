@@ -56,6 +56,7 @@ final class QueryLevel {
     final SortOrders orders = new SortOrders();
 
     final PolicyConditions policies = new PolicyConditions(this);
+    final VirtualColumnValues virtualColumns = new VirtualColumnValues(this);
 
     /// The estimated number of distinct values in the columns of subqueries.
     final Map<Expr, Double> distinctValues = new HashMap<>();
@@ -140,9 +141,13 @@ final class QueryLevel {
         members.set(entry - 1, new Member(by, in));
     }
 
-    /// Resolves a column: that of a join or merged subquery to its expression, and any other to
-    /// itself.
+    /// Resolves a virtual column, or that of a join or merged subquery, to its expression, and any
+    /// other to itself.
     Expr column(Expr.Var column) {
+        if (column.entry() <= members.size()
+                && member(column.entry()).entry() instanceof RangeEntry.Table table) {
+            return virtualColumns.of(column, table);
+        }
         boolean isJoin =
                 column.entry() <= members.size()
                         && member(column.entry()).entry() instanceof RangeEntry.Join;

@@ -7,6 +7,7 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,18 +23,23 @@ public final class RowRuleReader {
 
     public static Plan.RowRules read(Relation table, PlanContext context) {
         var generated = new LinkedHashMap<Integer, Expr>();
+        var checks = new LinkedHashMap<Integer, Expr>();
         for (var column : table.columns()) {
             if (column.isGenerated() && !column.isDropped() && column.defaultText() != null) {
-                generated.put(
-                        column.number(),
-                        rule(table, column.defaultText(), column.type(), column.typmod(), context));
+                var value =
+                        rule(table, column.defaultText(), column.type(), column.typmod(), context);
+                generated.put(column.number(), column.isVirtual() ? nullOver(value) : value);
+                if (column.isVirtual() && column.rejectsNull()) {
+                    checks.put(column.number(), new Expr.NullTest(value, true, false, 0));
+                }
             }
         }
-        var checks = new LinkedHashMap<Integer, Expr>();
+        var virtual = new VirtualColumns(table, context::read);
         for (var constraint : checks(table)) {
             var text = constraint.expression();
             if (text != null) {
-                checks.put(constraint.oid(), rule(table, text, Oids.BOOL, -1, context));
+                var condition = virtual.expand(context.read(table, text, Oids.BOOL, -1));
+                checks.put(constraint.oid(), row(table, simplified(condition, context)));
             }
         }
         var indexes = new LinkedHashMap<Integer, Plan.IndexRule>();
@@ -46,6 +52,14 @@ public final class RowRuleReader {
         return generated.isEmpty() && checks.isEmpty() && indexes.isEmpty()
                 ? Plan.RowRules.NONE
                 : new Plan.RowRules(generated, checks, indexes, List.of());
+    }
+
+    /// Returns what a row stores for a virtual column: a null. The value is never computed, and
+    /// only tells UPDATE OF triggers which columns it reads.
+    private static Expr nullOver(Expr value) {
+        var never = new Expr.When(new Expr.Const(Oids.BOOL, -1, false, 0), value);
+        return new Expr.Case(
+                null, List.of(never), new Expr.Const(value.type(), -1, null, 0), value.type(), 0);
     }
 
     private static List<Constraint> checks(Relation table) {
@@ -95,6 +109,7 @@ public final class RowRuleReader {
         if (column.attribute() == Expr.Var.TABLE_OID) {
             return new Expr.Const(column.type(), -1, Integer.toUnsignedLong(table.oid()), 0);
         }
+        assert column.attribute() <= 0 || !table.column(column.attribute()).isVirtual() : column;
         return column.attribute() == 0
                 ? whole(table, column.type())
                 : new Expr.Slot(0, column.attribute() - 1, column.type(), column.typmod());

@@ -7,6 +7,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.QueryTree;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
@@ -14,21 +15,23 @@ import java.util.List;
 /// elsewhere than a scan. The conditions become one query whose parameters are the row's columns.
 public final class VisibleRows {
 
+    private final VirtualColumns virtual;
     private final Relation table;
 
-    private VisibleRows(Relation table) {
-        this.table = table;
+    private VisibleRows(VirtualColumns virtual) {
+        this.virtual = virtual;
+        table = virtual.table();
     }
 
     /// Returns a query that has a row if the conditions hold for the row in `$1`, `$2` and so on.
-    public static Query query(List<Expr> conditions, Relation table) {
+    public static Query query(List<Expr> conditions, VirtualColumns virtual) {
         var query = new Query();
         query.where =
                 conditions.size() == 1
                         ? conditions.getFirst()
                         : new Expr.Bool(Expr.BoolKind.AND, conditions, 0);
         query.hasSubLinks = ExprTree.contains(query.where, Expr.SubLink.class::isInstance);
-        new VisibleRows(table).replace(query, 0);
+        new VisibleRows(virtual).replace(query, 0);
         return query;
     }
 
@@ -39,7 +42,9 @@ public final class VisibleRows {
 
     private Expr replace(Expr expression, int depth) {
         if (expression instanceof Expr.Var column && column.levelsUp() == depth) {
-            return parameter(column);
+            return VirtualColumns.isIn(table, column)
+                    ? replace(virtual.expand(column), depth)
+                    : parameter(column);
         }
         if (expression instanceof Expr.SubLink link) {
             replace(link.query(), depth + 1);

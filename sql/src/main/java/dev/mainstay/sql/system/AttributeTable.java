@@ -150,11 +150,14 @@ final class AttributeTable {
                 column.settings());
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
         var missing = column.isDropped() ? null : column.missing();
-        cells.flag(column.isNotNull())
+        cells.flag(catalog.hasShape18() ? column.rejectsNull() : column.isNotNull())
                 .flag(showsDefault(relation, column))
                 .flag(missing != null)
                 .letter(column.identity().letter())
-                .letter(column.isGenerated() && showsDefault(relation, column) ? 's' : 0)
+                .letter(
+                        column.isGenerated() && showsDefault(relation, column)
+                                ? (column.isVirtual() ? 'v' : 's')
+                                : 0)
                 .flag(column.isDropped())
                 .flag(!relation.inheritance().inheritedOnly().contains(column.number()))
                 .int4(

@@ -82,10 +82,14 @@ final class IndexTables {
                                 .filter(constraint -> request.wants(1, constraint.oid()))
                                 .filter(constraint -> request.wants(2, constraint.name()))
                                 .forEach(constraint -> constraint(request, relation, constraint)));
+        if (request.catalog().hasShape18()) {
+            RelationTables.each(request, 8, (table, _) -> NotNullRows.constraints(request, table));
+        }
         if (request.wantsOtherObjects() && request.wants(8, 0)) {
             for (var object : request.catalog().objects(CatalogPrefix.TYPE)) {
                 if (object instanceof UserType type && request.wants(9, type.oid())) {
                     type.checks().forEach(check -> ofDomain(request, type, check));
+                    NotNullRows.constraints(request, type);
                 }
             }
         }

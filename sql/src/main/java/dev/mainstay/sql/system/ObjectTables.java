@@ -153,6 +153,7 @@ final class ObjectTables {
             BuiltInComments.of(pinned).forEach(comment -> description(request, comment));
         }
         var catalog = request.catalog();
+        NotNullRows.comments(catalog, pinned).forEach(comment -> description(request, comment));
         for (var object :
                 pinned == null
                         ? catalog.objects(CatalogPrefix.COMMENT)

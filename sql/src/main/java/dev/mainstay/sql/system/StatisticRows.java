@@ -49,7 +49,11 @@ final class StatisticRows implements SystemScan.Table {
     private static void add(SystemScan request, Relation table, TableStatistics statistics) {
         for (var found : statistics.columns()) {
             var column = table.column(found.attribute());
-            if (request.wants(1, table.oid()) && isWanted(request, found) && !column.isDropped()) {
+
+            if (request.wants(1, table.oid())
+                    && isWanted(request, found)
+                    && !column.isDropped()
+                    && !column.isVirtual()) {
                 add(request, table.oid(), column.type(), found);
             }
         }

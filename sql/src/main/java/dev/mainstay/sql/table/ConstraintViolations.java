@@ -17,8 +17,10 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.row.LargeValue;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TextSlices;
+import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -259,8 +261,14 @@ final class ConstraintViolations {
         for (var column : table.columns()) {
             if (!column.isDropped() && mayShow(List.of(column.number()))) {
                 names.add(column.name());
-                types.add(layout.types().get(column.number() - 1));
-                values.add(LargeValue.resolve(row[column.number() - 1]));
+                types.add(
+                        column.isVirtual()
+                                ? Types.get(Oids.TEXT)
+                                : layout.types().get(column.number() - 1));
+                values.add(
+                        column.isVirtual()
+                                ? "virtual"
+                                : LargeValue.resolve(row[column.number() - 1]));
             }
         }
         var shown = texts(types, values.toArray(), true);

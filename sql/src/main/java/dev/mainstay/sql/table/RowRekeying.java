@@ -27,7 +27,9 @@ final class RowRekeying {
         newlyNotNull =
                 target.table().columns().stream()
                         .filter(one ->
-                                one.isNotNull() && !source.table().column(one.number()).isNotNull())
+                                one.isNotNull()
+                                        && !one.isVirtual()
+                                        && !source.table().column(one.number()).isNotNull())
                         .toList();
     }
 
@@ -43,7 +45,7 @@ final class RowRekeying {
     }
 
     private static List<Column> nullable(Relation table) {
-        return table.columns().stream().map(column -> column.withIsNotNull(false)).toList();
+        return table.columns().stream().map(Column::withoutNotNull).toList();
     }
 
     void run() {

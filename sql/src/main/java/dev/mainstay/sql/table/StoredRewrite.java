@@ -314,8 +314,24 @@ public final class StoredRewrite implements TableRewrite {
     public void checkNotNull(Context context, Relation table, List<Integer> columns) {
         try (var execution = execution(context)) {
             var layout = tables.layout(table, execution);
-            scan(table, position -> columns.contains(position + 1), execution)
-                    .check(List.of(), own -> (_, row) -> checkNotNull(layout, columns, row, own));
+            var stored = new ArrayList<Integer>();
+            for (int column : columns) {
+                if (!table.column(column).isVirtual()) {
+                    stored.add(column);
+                    continue;
+                }
+                var rule = context.env().engine().tableRules().of(table).checks().get(column);
+                if (isFalseForAnyRow(table, Objects.requireNonNull(rule), execution)) {
+                    throw new ConstraintViolations(layout, execution)
+                            .hasNulls(table.column(column));
+                }
+            }
+            if (!stored.isEmpty()) {
+                scan(table, position -> stored.contains(position + 1), execution)
+                        .check(
+                                List.of(),
+                                own -> (_, row) -> checkNotNull(layout, stored, row, own));
+            }
         }
     }
 
@@ -348,7 +364,12 @@ public final class StoredRewrite implements TableRewrite {
                 var source = tables.layout(before, execution);
                 new RowRekeying(source, tables.layout(after, execution), execution).run();
             } else {
-                encodeAgain(before, after, values, rewriteRules(context, before, after), execution);
+                encodeAgain(
+                        before,
+                        after,
+                        values,
+                        rewriteRules(context, before, after, values),
+                        execution);
             }
         }
         buildIndexes(context, after);
@@ -397,10 +418,16 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     /// Returns the rules for rewritten rows. As in PostgreSQL, a generated column keeps its stored
-    /// values unless the column is new.
-    private static Plan.RowRules rewriteRules(Context context, Relation before, Relation after) {
+    /// values unless the column or its expression is new.
+    private static Plan.RowRules rewriteRules(
+            Context context, Relation before, Relation after, Map<Integer, Expr> values) {
         var all = context.env().engine().tableRules().of(after);
-        var generated = new TreeMap<>(all.generated()).tailMap(before.columns().size(), false);
+        var generated = new TreeMap<>(all.generated());
+        generated
+                .keySet()
+                .removeIf(column ->
+                        column <= before.columns().size()
+                                && !(values.get(column) instanceof Expr.Const));
         return new Plan.RowRules(generated, all.checks(), all.indexes(), all.views());
     }
 

@@ -54,7 +54,10 @@ public final class TableLayout {
                     text == null ? null : type.codec().parse(text, -1, Formats.DEFAULT);
         }
         rowTypes = rowTypes(table, types);
-        codec = table.storage() == EtcdRows.STORAGE ? new EtcdRows() : new RowCodec(types, missing);
+        codec =
+                table.storage() == EtcdRows.STORAGE
+                        ? new EtcdRows()
+                        : new RowCodec(storedTypes(table, types), missing);
         IndexKeys first = null;
         secondary = new ArrayList<>();
         for (var index : table.indexes()) {
@@ -68,6 +71,14 @@ public final class TableLayout {
             }
         }
         primary = first;
+    }
+
+    /// A virtual column is a null `bytea`. So it takes no space, and its type can change freely.
+    private static List<PgType> storedTypes(Relation table, List<PgType> types) {
+        return table.columns().stream()
+                .map(column ->
+                        column.isVirtual() ? Types.get(Oids.BYTEA) : types.get(column.number() - 1))
+                .toList();
     }
 
     private static NamedTypes rowTypes(Relation table, List<PgType> types) {

@@ -61,8 +61,8 @@ public interface TableRewrite {
     /// indexes.
     ///
     /// @param values expressions for the changed columns of `after`. They read the old row as range
-    ///   table entry 1; those of generated columns read the new row. Other columns keep their
-    ///   value, and added columns are NULL
+    ///   table entry 1; a generated column with a constant here is computed anew. Other columns
+    ///   keep their value, and added columns are NULL
     void rewrite(Context context, Relation before, Relation after, Map<Integer, Expr> values);
 
     /// Inserts the rows of a query into a new table, matching columns by position. Returns their

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -15,6 +16,7 @@ import dev.mainstay.sql.txn.lock.RowLockMode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +55,10 @@ final class TableWriter {
     private final List<List<Integer>> generatedInputs = new ArrayList<>(0);
 
     private final List<Check> checks = new ArrayList<>();
+
+    /// The NOT NULL tests of virtual columns, by attribute number.
+    private final Map<Integer, Evaluator> virtualNotNull = new HashMap<>(0);
+
     private final KeyBuilder sink = new KeyBuilder();
 
     private final TableCounts.Counts counts;
@@ -98,6 +104,12 @@ final class TableWriter {
                             .boxed()
                             .toList());
             generated[count++] = Evaluators.compile(column.getValue(), execution);
+        }
+        for (var column : generatedColumns) {
+            var test = rules.checks().get(column);
+            if (test != null) {
+                virtualNotNull.put(column, Evaluators.compile(test, execution));
+            }
         }
         if (!execution.env().isMirrorSession()) {
             addChecks(rules.checks(), execution);
@@ -192,7 +204,7 @@ final class TableWriter {
 
     void checkConstraints(@Nullable Object[] row) {
         for (var column : layout.table().columns()) {
-            if (column.isNotNull() && !column.isDropped() && row[column.number() - 1] == null) {
+            if (column.rejectsNull() && !column.isDropped() && isNull(column, row)) {
                 throw violations.notNull(column, row);
             }
         }
@@ -203,12 +215,22 @@ final class TableWriter {
         }
     }
 
-    /// Like [#complete], for a row of a table rewrite. Skips CHECK constraints: they have been
-    /// checked before, or the DDL statement validates them afterwards.
+    private boolean isNull(Column column, @Nullable Object[] row) {
+        return column.isVirtual()
+                ? !Objects.requireNonNull(virtualNotNull.get(column.number()))
+                        .isTrue(row, Evaluator.NO_ROW)
+                : row[column.number() - 1] == null;
+    }
+
+    /// Like [#complete], for a row of a table rewrite. Skips CHECK constraints and virtual columns:
+    /// they have been checked before, or the DDL statement validates them afterwards.
     void completeRewritten(@Nullable Object[] row) {
         generate(row);
         for (var column : layout.table().columns()) {
-            if (column.isNotNull() && !column.isDropped() && row[column.number() - 1] == null) {
+            if (column.isNotNull()
+                    && !column.isVirtual()
+                    && !column.isDropped()
+                    && row[column.number() - 1] == null) {
                 throw violations.hasNulls(column);
             }
         }

@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,7 +76,14 @@ final class TableScript {
                         .map(column -> column(column, !inheritsExpression(column)));
         var template = keepsColumnOrder() ? null : templateName();
         var sql = new StringBuilder(key == null ? "CREATE UNLOGGED TABLE " : "CREATE TABLE ");
-        sql.append(name).append(own.collect(Collectors.joining(", ", " (", ")")));
+        var notNulls =
+                NotNullConstraint.of(table).stream()
+                        .filter(one ->
+                                one.column().isNotNull()
+                                        && (parents.isEmpty() || one.isLocal(past, table)))
+                        .map(TableScript::notNull);
+        sql.append(name)
+                .append(Stream.concat(own, notNulls).collect(Collectors.joining(", ", " (", ")")));
         if (!parents.isEmpty()) {
             var names =
                     Stream.concat(
@@ -90,12 +99,28 @@ final class TableScript {
         var create = template == null ? sql.toString() : withTemplate(template, sql.toString());
         var steps = new ArrayList<>(List.of(create, alter("OWNER TO " + role(table.owner()))));
         for (var column : parents.isEmpty() ? List.<Column>of() : columns()) {
-            steps.add(alter(column, column.isNotNull() ? "SET NOT NULL" : "DROP NOT NULL"));
+            if (!column.isNotNull()) {
+                steps.add(alter(column, "DROP NOT NULL"));
+            } else if (!isNotNullInTodaysParents(column) && !column.notNull().isNoInherit()) {
+                steps.add(alter(column, "SET NOT NULL"));
+            }
         }
         table.constraints().stream()
                 .filter(constraint -> constraint.kind() == ConstraintKind.PRIMARY_KEY)
                 .forEach(primary -> steps.add(constraint(primary)));
         return steps;
+    }
+
+    private boolean isNotNullInTodaysParents(Column column) {
+        return parents.stream()
+                .map(parent ->
+                        Objects.requireNonNullElse(
+                                        UndoContext.counterpart(parent, past, today), parent)
+                                .column(column.name()))
+                .anyMatch(inherited ->
+                        inherited != null
+                                && inherited.passesNotNullDown()
+                                && inherited.isNotNull());
     }
 
     /// Returns whether INHERITS, which puts the parents' columns first, gives the old columns.
@@ -129,7 +154,10 @@ final class TableScript {
     private boolean inheritsExpression(Column column) {
         return parents.stream()
                 .map(parent -> parent.column(column.name()))
-                .anyMatch(inherited -> inherited != null && inherited.isGenerated());
+                .anyMatch(inherited ->
+                        inherited != null
+                                && inherited.isGenerated()
+                                && Objects.equals(inherited.defaultText(), column.defaultText()));
     }
 
     private List<Column> columns() {
@@ -154,9 +182,15 @@ final class TableScript {
         }
         if (column.isGenerated() && hasExpression) {
             var expression = expression(requireNonNull(column.defaultText()));
-            sql.append(" GENERATED ALWAYS AS (").append(expression).append(") STORED");
+            sql.append(" GENERATED ALWAYS AS (")
+                    .append(expression)
+                    .append(column.isVirtual() ? ") VIRTUAL" : ") STORED");
         }
-        return sql.append(column.isNotNull() ? " NOT NULL" : "").toString();
+        return sql.toString();
+    }
+
+    private static String notNull(NotNullConstraint constraint) {
+        return "CONSTRAINT " + quote(constraint.name()) + " " + constraint.definition();
     }
 
     /// Makes the table logged, and creates its sequences.
@@ -215,6 +249,7 @@ final class TableScript {
     List<String> details() {
         var steps = new ArrayList<>(List.of(comment("TABLE " + name, table.oid())));
         columns().forEach(column -> steps.addAll(details(column)));
+        NotNullConstraint.of(table).forEach(one -> steps.addAll(details(one)));
         for (var constraint : table.constraints()) {
             if (constraint.foreign() == null
                     && constraint.kind() != ConstraintKind.PRIMARY_KEY
@@ -236,6 +271,26 @@ final class TableScript {
                 var how = index == null ? "NOTHING" : "USING INDEX " + quote(index.name());
                 steps.add(alter("REPLICA IDENTITY " + how));
             }
+        }
+        return steps;
+    }
+
+    private List<String> details(NotNullConstraint one) {
+        var steps = new ArrayList<String>();
+        // A parent that comes back too passes its constraint down again.
+        boolean isPassedDown =
+                !parents.isEmpty()
+                        && !one.isLocal(past, table)
+                        && parents.stream()
+                                .allMatch(parent -> today.relation(parent.oid()) == null);
+        if (one.details().isNotValid() && !isPassedDown) {
+            steps.add("ALTER TABLE " + name + " ADD " + notNull(one));
+        }
+        if (!one.details().comment().isEmpty()) {
+            steps.add(
+                    comment(
+                            "CONSTRAINT " + quote(one.name()) + " ON " + name,
+                            one.details().comment()));
         }
         return steps;
     }
@@ -456,9 +511,11 @@ final class TableScript {
     /// Returns a statement to append to another, or nothing if the object had no comment.
     private static String comment(CatalogView past, String object, int kind, int oid, int column) {
         var text = past.comment(kind, oid, column);
-        return text == null
-                ? ""
-                : "; COMMENT ON %s IS E'%s'"
-                        .formatted(object, text.replace("\\", "\\\\").replace("'", "''"));
+        return text == null ? "" : comment(object, text);
+    }
+
+    private static String comment(String object, String text) {
+        return "; COMMENT ON %s IS E'%s'"
+                .formatted(object, text.replace("\\", "\\\\").replace("'", "''"));
     }
 }

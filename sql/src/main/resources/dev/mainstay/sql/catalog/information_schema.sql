@@ -208,7 +208,7 @@ SELECT current_database() AS constraint_catalog, nc.nspname AS constraint_schema
     nr.nspname AS table_schema, r.relname AS table_name,
     CASE c.contype
         WHEN 'c' THEN 'CHECK' WHEN 'f' THEN 'FOREIGN KEY' WHEN 'p' THEN 'PRIMARY KEY'
-        WHEN 'u' THEN 'UNIQUE'
+        WHEN 'u' THEN 'UNIQUE' WHEN 'n' THEN 'CHECK'
     END::varchar AS constraint_type,
     CASE WHEN c.condeferrable THEN 'YES' ELSE 'NO' END::varchar(3) AS is_deferrable,
     CASE WHEN c.condeferred THEN 'YES' ELSE 'NO' END::varchar(3) AS initially_deferred,
@@ -222,7 +222,7 @@ FROM pg_constraint c
     JOIN pg_namespace nc ON nc.oid = c.connamespace
     JOIN pg_class r ON r.oid = c.conrelid
     JOIN pg_namespace nr ON nr.oid = r.relnamespace
-WHERE c.contype IN ('c', 'f', 'p', 'u') AND r.relkind IN ('r', 'p')
+WHERE c.contype IN ('c', 'f', 'n', 'p', 'u') AND r.relkind IN ('r', 'p')
     AND NOT pg_is_other_temp_schema(nr.oid)
     AND (pg_has_role(r.relowner, 'USAGE')
         OR has_table_privilege(r.oid, 'INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER')
@@ -236,6 +236,7 @@ FROM pg_attribute a
     JOIN pg_class r ON r.oid = a.attrelid
     JOIN pg_namespace nr ON nr.oid = r.relnamespace
 WHERE a.attnotnull AND a.attnum > 0 AND NOT a.attisdropped AND r.relkind IN ('r', 'p')
+    AND current_setting('ha.postgres_version') = '15'
     AND NOT pg_is_other_temp_schema(nr.oid)
     AND (pg_has_role(r.relowner, 'USAGE')
         OR has_table_privilege(r.oid, 'INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER')
@@ -244,12 +245,15 @@ WHERE a.attnotnull AND a.attnum > 0 AND NOT a.attisdropped AND r.relkind IN ('r'
 CREATE VIEW check_constraints AS
 SELECT current_database() AS constraint_catalog, rs.nspname AS constraint_schema,
     con.conname AS constraint_name,
-    substring(pg_get_constraintdef(con.oid), 7)::varchar AS check_clause
+    CASE WHEN con.contype = 'c' THEN substring(pg_get_constraintdef(con.oid), 7)
+        ELSE coalesce((SELECT a.attname::text FROM pg_attribute a
+            WHERE a.attrelid = con.conrelid AND a.attnum = con.conkey[1]), 'VALUE') || ' IS NOT NULL'
+    END::varchar AS check_clause
 FROM pg_constraint con
     JOIN pg_namespace rs ON rs.oid = con.connamespace
     LEFT JOIN pg_class c ON c.oid = con.conrelid
     LEFT JOIN pg_type t ON t.oid = con.contypid
-WHERE con.contype = 'c' AND pg_has_role(coalesce(c.relowner, t.typowner), 'USAGE')
+WHERE con.contype IN ('c', 'n') AND pg_has_role(coalesce(c.relowner, t.typowner), 'USAGE')
 UNION
 SELECT current_database(), n.nspname,
     (n.oid::text || '_' || r.oid::text || '_' || a.attnum::text || '_not_null')::name,
@@ -258,6 +262,7 @@ FROM pg_attribute a
     JOIN pg_class r ON r.oid = a.attrelid
     JOIN pg_namespace n ON n.oid = r.relnamespace
 WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attnotnull AND r.relkind IN ('r', 'p')
+    AND current_setting('ha.postgres_version') = '15'
     AND pg_has_role(r.relowner, 'USAGE');
 
 CREATE VIEW key_column_usage AS
@@ -289,7 +294,7 @@ FROM pg_constraint c
     JOIN pg_namespace nr ON nr.oid = r.relnamespace
     JOIN pg_attribute a ON a.attrelid = r.oid
         AND a.attnum = ANY (CASE WHEN c.contype = 'f' THEN c.confkey ELSE c.conkey END)
-WHERE c.contype IN ('c', 'p', 'u', 'f') AND r.relkind IN ('r', 'p') AND NOT a.attisdropped
+WHERE c.contype IN ('c', 'n', 'p', 'u', 'f') AND r.relkind IN ('r', 'p') AND NOT a.attisdropped
     AND pg_has_role(r.relowner, 'USAGE');
 
 CREATE VIEW constraint_table_usage AS

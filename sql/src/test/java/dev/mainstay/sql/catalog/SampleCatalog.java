@@ -5,7 +5,6 @@ import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
-import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Collator;
@@ -86,7 +85,8 @@ public final class SampleCatalog {
                 false,
                 null,
                 List.of(),
-                List.of());
+                List.of(),
+                NotNull.PLAIN);
     }
 
     private static UserType posint() {
@@ -106,7 +106,8 @@ public final class SampleCatalog {
                 false,
                 null,
                 List.of(check),
-                List.of());
+                List.of(),
+                NotNull.PLAIN);
     }
 
     private static Relation customer() {
@@ -165,20 +166,10 @@ public final class SampleCatalog {
         public Table column(
                 String column, int type, int typmod, boolean notNull, @Nullable String text) {
             columns.add(
-                    new Column(
-                            columns.size() + 1,
-                            column,
-                            type,
-                            typmod,
-                            notNull,
-                            text,
-                            IdentityKind.NONE,
-                            false,
-                            false,
-                            null,
-                            0,
-                            0,
-                            Map.of()));
+                    Column.of(columns.size() + 1, column, type)
+                            .withTypmod(typmod)
+                            .withIsNotNull(notNull)
+                            .withDefaultText(text));
             return this;
         }
 

@@ -31,6 +31,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -314,7 +315,9 @@ public final class ObjectRemoval {
                                         Collation.isNew(column.collation())
                                                 ? Collation.DEFAULT
                                                 : column.collation())
-                                .withIsNotNull(false)
+                                .withType(column.isVirtual() ? Oids.BYTEA : column.type())
+                                .withIsVirtual(false)
+                                .withoutNotNull()
                                 .withDefaultText(null)
                                 .withIdentity(IdentityKind.NONE)
                                 .withIsGenerated(false)

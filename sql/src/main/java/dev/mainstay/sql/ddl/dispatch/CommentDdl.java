@@ -7,8 +7,10 @@ import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.RelationKinds;
 import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
@@ -30,6 +32,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.List;
+import java.util.Objects;
 
 /// COMMENT ON.
 final class CommentDdl {
@@ -45,6 +48,9 @@ final class CommentDdl {
             new LargeObjectDdl(ddl).comment(statement.object(), statement.comment());
             return;
         }
+        if (commentNotNull(statement)) {
+            return;
+        }
         var node = find(statement.objtype(), statement.object());
         var text = statement.comment();
         if (text != null && !text.isEmpty()) {
@@ -55,6 +61,41 @@ final class CommentDdl {
         if (known != null) {
             ddl.drop(new Comment(node.catalog(), node.object(), node.column(), known));
         }
+    }
+
+    /// Stores the comment of a NOT NULL constraint in the descriptor of its table or domain.
+    /// Returns false for any other object.
+    private boolean commentNotNull(CommentStmt statement) {
+        var names = statement.object().names();
+        var written = statement.object().type();
+        var text = Objects.requireNonNullElse(statement.comment(), "");
+        if (statement.objtype() == ObjectType.TABCONSTRAINT) {
+            var found = get(names.subList(0, names.size() - 1));
+            var constraint =
+                    NotNullConstraint.named(
+                            NotNullConstraint.of(found.relation()), names.getLast());
+            if (constraint != null) {
+                ddl.permissions().checkOwner(found, "relation");
+                ddl.lock(found.relation(), TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+                var draft = new RelationDraft(found.relation());
+                draft.change(
+                        constraint.column(),
+                        column -> column.withNotNull(column.notNull().withComment(text)));
+                ddl.put(draft.build());
+            }
+            return constraint != null;
+        }
+        var domain =
+                statement.objtype() == ObjectType.DOMCONSTRAINT && written != null
+                        ? ddl.view().userType(TypeResolver.resolve(written, ddl.view()).type())
+                        : null;
+        if (domain == null
+                || NotNullConstraint.named(NotNullConstraint.of(domain), names.getLast()) == null) {
+            return false;
+        }
+        ddl.permissions().checkOwner(domain);
+        ddl.put(domain.withNotNull(domain.notNull().withComment(text)));
+        return true;
     }
 
     private ObjectAddress find(ObjectType type, ObjectWithArgs object) {

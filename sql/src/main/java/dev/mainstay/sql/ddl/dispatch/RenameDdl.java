@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
@@ -31,10 +32,12 @@ import dev.mainstay.sql.ddl.role.RolePermissions;
 import dev.mainstay.sql.ddl.routine.AlterRoutine;
 import dev.mainstay.sql.ddl.routine.OperatorDdl;
 import dev.mainstay.sql.ddl.table.InheritanceRules;
+import dev.mainstay.sql.ddl.table.NotNullDdl;
 import dev.mainstay.sql.ddl.table.PolicyDdl;
 import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
+import dev.mainstay.sql.ddl.type.DomainDdl;
 import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.ddl.type.TypeDdl;
@@ -45,7 +48,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// ALTER … RENAME and SET SCHEMA. Stored SQL that names the object is rewritten.
@@ -153,6 +159,7 @@ final class RenameDdl {
         }
         var draft = new RelationDraft(relation);
         draft.name = name;
+        new NotNullDdl(ddl, draft).keepNames(relation);
         replace(draft.build());
     }
 
@@ -215,6 +222,7 @@ final class RenameDdl {
         SystemColumnNames.checkNotSystem(name);
         var draft = new RelationDraft(relation);
         draft.change(requireNonNull(relation.column(old)), changed -> changed.withName(name));
+        new NotNullDdl(ddl, draft).keepNames(relation);
         replace(draft.build());
     }
 
@@ -229,7 +237,8 @@ final class RenameDdl {
         var old = String.valueOf(statement.subname());
         var constraint = relation.constraint(old);
         if (constraint == null) {
-            throw ObjectErrors.noConstraint(old, relation.name());
+            renameNotNull(statement, relation, old);
+            return;
         }
         var name = statement.newname();
         var index =
@@ -248,6 +257,31 @@ final class RenameDdl {
             }
         }
         renameConstraint(relation, old, name);
+    }
+
+    private void renameNotNull(RenameStmt statement, Relation table, String old) {
+        var constraint = NotNullConstraint.named(NotNullConstraint.of(table), old);
+        if (constraint == null) {
+            throw ObjectErrors.noConstraint(old, table.name());
+        }
+        var column = constraint.column();
+        if (NotNullConstraint.sources(ddl.view(), table, column.name()) > 0) {
+            throw SqlErrors.invalidTable("cannot rename inherited constraint \"" + old + "\"");
+        }
+        var tables = new ArrayList<>(List.of(table));
+        if (column.passesNotNullDown()) {
+            tables.addAll(inheritance(statement, table).renamedWith(old, false));
+        }
+        for (var one : tables) {
+            var own = NotNullConstraint.named(NotNullConstraint.of(one), old);
+            if (own != null && own.column().name().equals(column.name())) {
+                ddl.permissions().checkOwner(new DdlStatement.Resolved(one, null));
+                ddl.lock(one, TableLockMode.ACCESS_EXCLUSIVE);
+                var draft = new RelationDraft(one);
+                new NotNullDdl(ddl, draft).rename(own, statement.newname());
+                ddl.put(draft.build());
+            }
+        }
     }
 
     private void renameConstraint(Relation relation, String old, String name) {
@@ -327,7 +361,13 @@ final class RenameDdl {
         ddl.permissions().checkOwner(type);
         new TypeDdl(ddl).checkFree(type.namespace(), statement.newname());
         var texts = StoredSqlRewrite.ofUsers(ddl, type.oid());
-        ddl.put(moved(type, type.namespace(), statement.newname()));
+        var renamed = moved(type, type.namespace(), statement.newname());
+        if (type.isNotNull() && ddl.allows(Feature.NOT_NULL_CONSTRAINTS)) {
+            renamed =
+                    renamed.withNotNull(
+                            type.notNull().withName(NotNullConstraint.of(type).getFirst().name()));
+        }
+        ddl.put(renamed);
         texts.finish();
     }
 
@@ -344,6 +384,11 @@ final class RenameDdl {
             throw ObjectErrors.noType(written == null ? "" : written.text());
         }
         ddl.permissions().checkOwner(domain);
+        if (NotNullConstraint.named(NotNullConstraint.of(domain), old) != null) {
+            DomainDdl.checkFree(domain, statement.newname());
+            ddl.put(domain.withNotNull(domain.notNull().withName(statement.newname())));
+            return;
+        }
         if (domain.checks().stream().noneMatch(check -> check.name().equals(old))) {
             throw SqlErrors.undefinedObject(
                     "constraint \"%s\" for domain \"%s\" does not exist"

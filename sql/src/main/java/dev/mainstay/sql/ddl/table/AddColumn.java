@@ -48,6 +48,7 @@ final class AddColumn {
         }
         var columns = new ColumnDdl(ddl, table.naming);
         columns.add(table.draft, definition);
+        new NotNullDdl(ddl, table.draft).declare(table.column(name), definition.constraints());
         AlterTableState.withoutErrorPosition(() -> columns.finish(table.draft, definition));
         new RowTypeUsers(ddl, table.draft.rowType).prepareNewColumn(table.draft);
         table.store(columns.sequences);
@@ -83,6 +84,10 @@ final class AddColumn {
             table.values.put(column.number(), new Expr.NextValue(sequence, column.type()));
             table.needsRewrite = true;
             table.isRewrittenInPostgres = true;
+            return;
+        }
+        if (column.isVirtual()) {
+            table.checkNotNullAgain(column);
             return;
         }
         if (column.isGenerated()) {

@@ -28,6 +28,7 @@ import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
@@ -81,12 +82,23 @@ final class AlterColumnType {
             return;
         }
         // All actions see the rows as they were before the statement.
-        var value = value(column, changed, action.def().rawDefault(), table.before);
+        var value =
+                column.isVirtual()
+                        ? null
+                        : virtualColumns()
+                                .expand(
+                                        value(
+                                                column,
+                                                changed,
+                                                action.def().rawDefault(),
+                                                table.before));
         checkUnused(column);
         changeDefault(column, changed);
         changed.missing(null);
         table.draft.columns.set(column.number() - 1, changed.build());
-        if (!new TypeWidening(column, isUtc(column)).keepsValues(value)) {
+        if (value == null) {
+            table.checkNotNullAgain(column);
+        } else if (!new TypeWidening(column, isUtc(column)).keepsValues(value)) {
             table.values.put(column.number(), value);
             table.needsRewrite = true;
             table.isRewrittenInPostgres |=
@@ -103,6 +115,15 @@ final class AlterColumnType {
         if (table.draft.storage != 0 || table.draft.partitionKey != null) {
             AlterTableState.withoutErrorPosition(() -> rebuildTexts(column.number()));
         }
+    }
+
+    private VirtualColumns virtualColumns() {
+        var analyzer = new Analyzer(ddl.analyzer());
+        return new VirtualColumns(
+                table.before,
+                (own, sql, type, typmod) ->
+                        analyzer.readExpression(
+                                sql, own, DdlExpressionKind.GENERATED, type, typmod));
     }
 
     private void checkUnused(Column column) {

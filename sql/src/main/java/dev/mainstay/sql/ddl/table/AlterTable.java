@@ -50,7 +50,7 @@ public final class AlterTable {
         }
         ddl.checkUnused(relation, "ALTER TABLE");
         statement.cmds().forEach(action -> checkKind(relation, action));
-        statement.cmds().forEach(new NotNullNames(ddl, relation.name())::report);
+
         switch (statement.cmds().getFirst()) {
             case AlterTableCmd.AttachPartition attach -> partitions.attach(relation, attach);
             case AlterTableCmd.DetachPartition detach ->
@@ -133,14 +133,16 @@ public final class AlterTable {
             case AlterTableCmd.ColumnDefault _ -> "ALTER COLUMN ... SET DEFAULT";
             case AlterTableCmd.SetNotNull _ -> "ALTER COLUMN ... SET NOT NULL";
             case AlterTableCmd.DropNotNull _ -> "ALTER COLUMN ... DROP NOT NULL";
+            case AlterTableCmd.SetExpression _ -> "ALTER COLUMN ... SET EXPRESSION";
             case AlterTableCmd.DropExpression _ -> "ALTER COLUMN ... DROP EXPRESSION";
             case AlterTableCmd.SetStatistics _ -> "ALTER COLUMN ... SET STATISTICS";
             case AlterTableCmd.ColumnOptions _ -> "ALTER COLUMN ... SET";
             case AlterTableCmd.SetStorage _ -> "ALTER COLUMN ... SET STORAGE";
             case AlterTableCmd.SetCompression _ -> "ALTER COLUMN ... SET COMPRESSION";
             case AlterTableCmd.DropColumn _ -> "DROP COLUMN";
-            case AlterTableCmd.AddConstraint _ -> "ADD CONSTRAINT";
-            case AlterTableCmd.AlterConstraint _ -> "ALTER CONSTRAINT";
+            case AlterTableCmd.AddConstraint _, AlterTableCmd.AddNotNull _ -> "ADD CONSTRAINT";
+            case AlterTableCmd.AlterConstraint _, AlterTableCmd.AlterInheritance _ ->
+                    "ALTER CONSTRAINT";
             case AlterTableCmd.ValidateConstraint _ -> "VALIDATE CONSTRAINT";
             case AlterTableCmd.DropConstraint _ -> "DROP CONSTRAINT";
             case AlterTableCmd.AlterColumnType _ -> "ALTER COLUMN ... SET DATA TYPE";

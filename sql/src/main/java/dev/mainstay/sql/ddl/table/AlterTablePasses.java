@@ -15,6 +15,7 @@ final class AlterTablePasses {
         DROP,
         TYPE,
         COLUMN,
+        EXPRESSION,
         NOT_NULL,
         KEY,
         CONSTRAINT,
@@ -53,7 +54,8 @@ final class AlterTablePasses {
                     change.def() == null ? Pass.DROP : Pass.CONSTRAINT;
             case AlterTableCmd.AlterColumnType _ -> Pass.TYPE;
             case AlterTableCmd.AddColumn _ -> Pass.COLUMN;
-            case AlterTableCmd.SetNotNull _ -> Pass.NOT_NULL;
+            case AlterTableCmd.SetExpression _ -> Pass.EXPRESSION;
+            case AlterTableCmd.SetNotNull _, AlterTableCmd.AddNotNull _ -> Pass.NOT_NULL;
             case AlterTableCmd.AddConstraint(var constraint) ->
                     switch (constraint.contype()) {
                         case PRIMARY, UNIQUE, EXCLUSION -> Pass.KEY;

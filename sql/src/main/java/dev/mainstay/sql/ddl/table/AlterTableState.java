@@ -26,7 +26,6 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.ConstraintKind;
-import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.sql.txn.Isolation;
@@ -89,6 +88,9 @@ final class AlterTableState {
     }
 
     void apply(AlterTableCmd action) {
+        if (new NotNullActions(this).apply(action)) {
+            return;
+        }
         switch (action) {
             case AlterTableCmd.AddColumn add -> new AddColumn(this).run(add);
             case AlterTableCmd.AlterColumnType type -> new AlterColumnType(this).run(type);
@@ -98,9 +100,8 @@ final class AlterTableState {
             case AlterTableCmd.DropConstraint drop -> dropConstraint(drop);
             case AlterTableCmd.ValidateConstraint(var name) -> validate(name);
             case AlterTableCmd.AlterConstraint alter -> alter(alter);
-            case AlterTableCmd.SetNotNull(var name, _) -> setNotNull(column(name));
-            case AlterTableCmd.DropNotNull(var name) -> dropNotNull(column(name));
             case AlterTableCmd.ColumnDefault _,
+                    AlterTableCmd.SetExpression _,
                     AlterTableCmd.DropExpression _,
                     AlterTableCmd.SetStatistics _,
                     AlterTableCmd.ColumnOptions _,
@@ -227,7 +228,7 @@ final class AlterTableState {
         ddl.notice(error.getMessage() + ", skipping");
     }
 
-    private SqlException noConstraint(String name) {
+    SqlException noConstraint(String name) {
         return SqlErrors.undefinedObject(
                 "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, draft.name));
     }
@@ -254,16 +255,13 @@ final class AlterTableState {
     }
 
     private void key(TableElement.Constraint constraint) {
-        var nullable = new ArrayList<Integer>();
         for (var name : constraint.keys()) {
             var column = draft.column(name);
-            if (column != null && !column.isNotNull()) {
-                nullable.add(column.number());
+            if (column != null && constraint.contype() == TableElement.ConstrType.PRIMARY) {
+                new NotNullActions(this).setForKey(column);
             }
         }
-        var index = new KeyConstraintDdl(ddl, naming).addToExisting(draft, constraint);
-        notNull.addAll(index.isPrimary() ? nullable : List.of());
-        build(index);
+        build(new KeyConstraintDdl(ddl, naming).addToExisting(draft, constraint));
     }
 
     /// Has the rows put into a new index of the draft at the end.
@@ -278,6 +276,13 @@ final class AlterTableState {
     void check(Constraint constraint) {
         if (constraint.isValidated() && !isOverNulls(constraint)) {
             unchecked.add(constraint);
+        }
+    }
+
+    /// Has a column's NOT NULL validated at the end, because the column gets other values.
+    void checkNotNullAgain(Column column) {
+        if (column.isNotNull()) {
+            notNull.add(column.number());
         }
     }
 
@@ -334,28 +339,6 @@ final class AlterTableState {
         throw noConstraint(action.name());
     }
 
-    void setNotNull(Column column) {
-        if (!column.isNotNull()) {
-            draft.change(column, changed -> changed.withIsNotNull(true));
-            notNull.add(column.number());
-        }
-    }
-
-    private void dropNotNull(Column column) {
-        if (column.identity() != IdentityKind.NONE) {
-            throw SqlErrors.syntax(
-                    "column \"%s\" of relation \"%s\" is an identity column"
-                            .formatted(column.name(), draft.name));
-        }
-        var primary = draft.primary();
-        if (primary != null
-                && primary.parts().stream().anyMatch(part -> part.column() == column.number())) {
-            throw SqlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
-        }
-        new ReplicaIdentityDdl(ddl, draft).checkMayBeNull(column);
-        draft.change(column, changed -> changed.withIsNotNull(false));
-    }
-
     /// Stores the descriptor, then rewrites the table or fills its new indexes, and validates
     /// constraints.
     void finish() {
@@ -387,6 +370,9 @@ final class AlterTableState {
                     isRewrittenInPostgres
                             ? rebuild.runAsInPostgres(before, draft, values)
                             : rebuild.run(before, draft, values);
+            // The rewrite has checked the stored columns.
+            notNull.removeIf(column -> !draft.columns.get(column - 1).isVirtual());
+            checkNotNull(after);
         } else {
             after = draft.build();
             ddl.put(after);

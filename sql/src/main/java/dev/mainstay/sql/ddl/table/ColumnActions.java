@@ -12,11 +12,12 @@ import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashMap;
 import java.util.List;
 
-/// The actions of ALTER COLUMN that do not touch rows: defaults, identity and storage settings.
+/// The actions of ALTER COLUMN for defaults, generation expressions, identity and storage settings.
 final class ColumnActions {
 
     private final AlterTableState table;
@@ -31,6 +32,8 @@ final class ColumnActions {
         switch (action) {
             case AlterTableCmd.ColumnDefault change ->
                     AlterTableState.withoutErrorPosition(() -> setDefault(change));
+            case AlterTableCmd.SetExpression set ->
+                    AlterTableState.withoutErrorPosition(() -> setExpression(set));
             case AlterTableCmd.DropExpression drop -> dropExpression(drop);
             case AlterTableCmd.SetStatistics(var name, _, int value) ->
                     set(
@@ -105,8 +108,34 @@ final class ColumnActions {
         }
     }
 
+    private void setExpression(AlterTableCmd.SetExpression action) {
+        var column = table.column(action.name());
+        if (!column.isGenerated()) {
+            throw state(column, "is not a generated column");
+        }
+        new ColumnDdl(ddl, table.naming).generate(table.draft, column, action.def());
+        if (!column.isVirtual()) {
+            table.values.put(column.number(), new Expr.Const(column.type(), -1, null, 0));
+            table.needsRewrite = true;
+            table.isRewrittenInPostgres = true;
+        }
+        table.checkNotNullAgain(column);
+        // A check may also read the column through the whole row.
+        table.draft.constraints.stream()
+                .filter(check -> check.expression() != null)
+                .forEach(table::check);
+    }
+
     private void dropExpression(AlterTableCmd.DropExpression action) {
         var column = table.column(action.name());
+        if (column.isVirtual()) {
+            throw SqlErrors.notSupported(
+                            "ALTER TABLE / DROP EXPRESSION is not supported for virtual generated"
+                                    + " columns")
+                    .withDetail(
+                            "Column \"%s\" of relation \"%s\" is a virtual generated column."
+                                    .formatted(column.name(), table.draft.name));
+        }
         if (!column.isGenerated()) {
             var message =
                     "column \"%s\" of relation \"%s\" is not a stored generated column"
@@ -130,6 +159,9 @@ final class ColumnActions {
     private void addIdentity(AlterTableCmd.AddIdentity action) {
         var column = table.column(action.name());
         SequenceOptions.checkType(column.type(), true);
+        if (column.notNull().isNotValid()) {
+            throw new NotNullActions(table).notValid(column);
+        }
         if (!column.isNotNull()) {
             throw state(column, "must be declared NOT NULL before identity can be added");
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl.table;
 
 import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
@@ -16,10 +17,10 @@ import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.SystemColumnNames;
+import dev.mainstay.sql.ddl.VirtualColumnRules;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.TypeStorage;
 import dev.mainstay.sql.type.IdentifierQuoting;
@@ -96,6 +97,7 @@ public final class ColumnDdl {
         var declared = readConstraints(table, definition, serial != null);
         // Marked now, so that no generated column can use this one, whichever is defined first.
         column.isGenerated(declared.generated != null)
+                .isVirtual(declared.generated != null && declared.generated.isVirtual())
                 .isNotNull(declared.isNotNull || serial != null || declared.identity != null);
         if (declared.isNull && column.isNotNull()) {
             throw conflict("conflicting NULL/NOT NULL declarations", name, table);
@@ -289,7 +291,7 @@ public final class ColumnDdl {
             if (constraint.contype() == ConstrType.DEFAULT) {
                 setDefault(table, column, new StoredSqlWriter(ddl).value(written, column, null));
             } else if (constraint.contype() == ConstrType.GENERATED) {
-                generate(table, column, constraint);
+                generate(table, column, written);
             }
         }
     }
@@ -302,14 +304,11 @@ public final class ColumnDdl {
         table.refer(column.number(), value.references(column.number(), table.oid));
     }
 
-    private void generate(RelationDraft table, Column column, Constraint constraint) {
-        var written = constraint.rawExpr();
-        if (written == null || constraint.generatedWhen() != IdentityKind.ALWAYS) {
-            throw SqlErrors.syntax("for a generated column, GENERATED ALWAYS must be specified")
-                    .at(constraint.location() + 1);
+    /// Sets the expression of a column that is marked as generated.
+    void generate(RelationDraft table, Column column, Expression written) {
+        if (column.isVirtual()) {
+            VirtualColumnRules.checkType(column, ddl.view());
         }
-        // Mark the column first, so that a reference to itself is refused.
-        table.change(column, draft -> draft.withIsGenerated(true));
         var value = new StoredSqlWriter(ddl).value(written, column, table.build());
         for (int used : value.columns()) {
             if (table.columns.get(used - 1).isGenerated()) {
@@ -322,6 +321,9 @@ public final class ColumnDdl {
         }
         if (!value.isImmutable()) {
             throw SqlErrors.invalidObject("generation expression is not immutable");
+        }
+        if (column.isVirtual()) {
+            VirtualColumnRules.checkExpression(value.expression());
         }
         table.change(
                 table.columns.get(column.number() - 1),

@@ -71,8 +71,6 @@ public final class CreateTable {
                 }
             }
         }
-        setNotNull(draft, statement);
-        statement.tableElts().forEach(new NotNullNames(ddl, draft.name)::report);
         // A default or check may name the sequence of another column.
         columns.sequences.forEach(ddl::put);
         child.addRules();
@@ -91,27 +89,11 @@ public final class CreateTable {
         likes.forEach(like -> like.addRest(draft));
         references.forEach(reference ->
                 new ForeignKeyDdl(ddl, naming).add(draft, reference.constraint, reference.columns));
+        new NotNullDdl(ddl, draft).declareAll(statement.tableElts());
         ddl.put(draft.build());
         likes.forEach(like -> like.addStatistics(draft));
         likes.forEach(like -> like.addComments(draft));
         child.finish();
-    }
-
-    /// Applies the table constraints `NOT NULL column`, which may name an inherited column.
-    private static void setNotNull(RelationDraft draft, CreateStmt statement) {
-        for (var element : statement.tableElts()) {
-            if (element instanceof Constraint constraint
-                    && constraint.contype() == ConstrType.NOTNULL) {
-                var name = constraint.keys().getFirst();
-                var column = draft.column(name);
-                if (column == null) {
-                    throw SqlErrors.undefinedColumn(
-                            "column \"%s\" of relation \"%s\" does not exist"
-                                    .formatted(name, draft.name));
-                }
-                draft.change(column, old -> old.withIsNotNull(true));
-            }
-        }
     }
 
     private static void checkSupported(CreateStmt statement) {

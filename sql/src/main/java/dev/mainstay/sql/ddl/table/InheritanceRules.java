@@ -7,11 +7,13 @@ import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Refuses the changes of a table that would set it apart from its parents or its children.
 public final class InheritanceRules {
@@ -61,8 +63,21 @@ public final class InheritanceRules {
                 var parent = InheritanceTree.partitionedParent(catalog, table);
                 var column = parent == null ? null : parent.column(name);
                 refuseIf(
-                        column != null && column.isNotNull(),
+                        column != null && column.rejectsNull(),
                         "column \"" + name + "\" is marked NOT NULL in parent table");
+            }
+            case AlterTableCmd.AddNotNull(var constraint)
+                    when !constraint.attributes().isNoInherit() ->
+                    checkReachesChildren(constraint.keys().getFirst());
+            case AlterTableCmd.AlterInheritance(var name, boolean isNoInherit) when !isNoInherit ->
+                    refuseIf(
+                            leavesChildren && notNull(name) != null,
+                            "constraint must be altered in child tables too");
+            case AlterTableCmd.ValidateConstraint(var name) when notNull(name) != null -> {
+                var details = requireNonNull(notNull(name)).details();
+                refuseIf(
+                        leavesChildren && details.isNotValid() && !details.isNoInherit(),
+                        "constraint must be validated on child tables too");
             }
             case AlterTableCmd.DropExpression drop -> checkDropExpression(drop.name());
             case AlterTableCmd.AddConstraint(var constraint) -> checkAdd(constraint);
@@ -107,6 +122,18 @@ public final class InheritanceRules {
         return table.isPartitioned()
                 && table.constraint(name) != null
                 && constraint(name).foreign() != null;
+    }
+
+    private @Nullable NotNullConstraint notNull(String name) {
+        return NotNullConstraint.named(NotNullConstraint.of(table), name);
+    }
+
+    /// Refuses a new NOT NULL constraint that ONLY would keep from the children.
+    private void checkReachesChildren(String name) {
+        var column = table.column(name);
+        refuseIf(
+                leavesChildren && (column == null || !column.rejectsNull()),
+                "constraint must be added to child tables too");
     }
 
     private void checkDropExpression(String column) {
@@ -172,7 +199,8 @@ public final class InheritanceRules {
         for (var partition :
                 table.isPartitioned() ? catalog.children(table.oid()) : List.<Relation>of()) {
             for (var name : columns) {
-                if (!requireNonNull(partition.column(name)).isNotNull()) {
+                if (!requireNonNull(partition.column(name)).isNotNull()
+                        && !isNotValid(name, partition)) {
                     throw SqlErrors.invalidTable("constraint must be added to child tables too")
                             .withDetail(
                                     "Column \"%s\" of relation \"%s\" is not already NOT NULL."
@@ -181,6 +209,15 @@ public final class InheritanceRules {
                 }
             }
         }
+    }
+
+    /// Returns whether the table and a partition both have a NOT NULL that is not valid.
+    private boolean isNotValid(String column, Relation partition) {
+        return requireNonNull(catalog.relation(table.oid()))
+                        .requireColumn(column)
+                        .notNull()
+                        .isNotValid()
+                && partition.requireColumn(column).rejectsNull();
     }
 
     static void checkNotInKey(Relation table, String name, String verb) {

@@ -36,14 +36,14 @@ final class InheritedColumns {
         this.child = child;
     }
 
-    /// Appends a parent's column. Call [#copyDefault] once the columns that its expression names
-    /// exist.
+    /// Appends a parent's column, without its NOT NULL. Call [#copyDefault] once the columns that
+    /// its expression names exist.
     Column add(Column column) {
         var copy =
                 Column.of(child.columns.size() + 1, column.name(), column.type())
                         .withTypmod(column.typmod())
-                        .withIsNotNull(column.isNotNull())
                         .withIsGenerated(column.isGenerated())
+                        .withIsVirtual(column.isVirtual())
                         .withCollation(column.collation())
                         .withDimensions(column.dimensions());
         var settings = new HashMap<>(column.settings());
@@ -108,24 +108,51 @@ final class InheritedColumns {
         var inherited = child.columns.get(local.number() - 1);
         ddl.notice("merging column \"" + local.name() + "\" with inherited definition");
         checkSameType("column", inherited, local);
-        if (inherited.isGenerated()
-                && (local.isGenerated() || local.identity() != IdentityKind.NONE)) {
+        if (inherited.isGenerated() && local.identity() != IdentityKind.NONE) {
             throw new SqlException(
                     SqlState.INVALID_COLUMN_DEFINITION,
-                    local.isGenerated()
-                            ? "child column \"%s\" specifies generation expression"
-                                    .formatted(local.name())
-                            : "column \"%s\" inherits from generated column but specifies identity"
-                                    .formatted(local.name()));
+                    "column \"%s\" inherits from generated column but specifies identity"
+                            .formatted(local.name()));
+        }
+        if (local.isGenerated()) {
+            checkOwnExpression(inherited, local.isVirtual());
         }
         var settings = new HashMap<>(inherited.settings());
         settings.putAll(local.settings());
         var merged =
-                local.withIsNotNull(local.isNotNull() || inherited.isNotNull())
-                        .withIsGenerated(local.isGenerated() || inherited.isGenerated())
+                local.withIsGenerated(local.isGenerated() || inherited.isGenerated())
+                        .withIsVirtual(inherited.isVirtual())
                         .withSettings(Map.copyOf(settings));
         child.columns.set(local.number() - 1, merged);
         child.inheritedOnly.remove(local.number());
+    }
+
+    /// Refuses a new child's own generation expression unless the column is virtual in both tables
+    /// or in neither. A scan of the parent reads the child's rows by the parent's definition.
+    static void checkOwnExpression(Column inherited, boolean isVirtual) {
+        if (isVirtual && !inherited.isGenerated()) {
+            throw new SqlException(
+                            SqlState.INVALID_COLUMN_DEFINITION,
+                            "child column \"%s\" specifies generation expression"
+                                    .formatted(inherited.name()))
+                    .withHint(
+                            "A child table column cannot be generated unless its parent column"
+                                    + " is.");
+        }
+        if (isVirtual != inherited.isVirtual()) {
+            throw otherKind(SqlState.INVALID_COLUMN_DEFINITION, inherited);
+        }
+    }
+
+    private static SqlException otherKind(SqlState state, Column inherited) {
+        return new SqlException(
+                        state,
+                        "column \"%s\" inherits from generated column of different kind"
+                                .formatted(inherited.name()))
+                .withDetail(
+                        inherited.isVirtual()
+                                ? "Parent column is VIRTUAL, child column is STORED."
+                                : "Parent column is STORED, child column is VIRTUAL.");
     }
 
     /// @param subject how the error calls the column
@@ -156,6 +183,13 @@ final class InheritedColumns {
             throw new SqlException(
                     SqlState.COLLATION_MISMATCH,
                     start + "collation for column \"" + own.name() + "\"");
+        }
+        if (own.isVirtual() != column.isVirtual()) {
+            throw own.isGenerated() && column.isGenerated()
+                    ? otherKind(SqlState.DATATYPE_MISMATCH, column)
+                    : SqlErrors.typeMismatch(
+                            "column \"%s\" in child table must %sbe a generated column"
+                                    .formatted(own.name(), own.isGenerated() ? "not " : ""));
         }
     }
 
@@ -244,6 +278,7 @@ final class InheritedColumns {
 
     /// Makes the columns and checks local that no parent passes down any longer.
     void keepOrphans() {
+        new NotNullDdl(ddl, child).keepOrphans();
         var now = child.build();
         child.columns.stream()
                 .filter(column ->

@@ -43,7 +43,7 @@ final class KeyFromIndex {
         draft.add(key);
         if (isPrimary) {
             for (var part : key.parts()) {
-                table.setNotNull(draft.columns.get(part.column() - 1));
+                new NotNullActions(table).setForKey(draft.columns.get(part.column() - 1));
             }
             table.needsRewrite = true;
         }

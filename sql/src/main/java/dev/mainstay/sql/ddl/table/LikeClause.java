@@ -12,6 +12,8 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
+import dev.mainstay.sql.catalog.NotNull;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -23,6 +25,7 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.system.IndexColumns;
+import dev.mainstay.statemachine.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -75,13 +78,27 @@ final class LikeClause {
             columns.put(column.number(), number);
             inherited.putLocal(copy(table, column, number, columnDdl));
         }
+        for (var constraint : NotNullConstraint.of(source)) {
+            var details =
+                    NotNull.PLAIN
+                            .withName(
+                                    ddl.allows(Feature.NOT_NULL_CONSTRAINTS)
+                                            ? constraint.name()
+                                            : "")
+                            .withIsNoInherit(constraint.details().isNoInherit())
+                            .withComment(
+                                    has(LikeOption.COMMENTS) ? constraint.details().comment() : "");
+            table.change(
+                    Objects.requireNonNull(table.column(constraint.column().name())),
+                    column -> column.withNotNull(details));
+        }
     }
 
     private Column copy(RelationDraft table, Column column, int number, ColumnDdl columnDdl) {
         var copy =
                 Column.of(number, column.name(), column.type())
                         .withTypmod(column.typmod())
-                        .withIsNotNull(column.isNotNull())
+                        .withIsNotNull(column.rejectsNull())
                         .withCollation(column.collation())
                         .withDimensions(column.dimensions());
         var settings = new HashMap<>(column.settings());
@@ -101,7 +118,10 @@ final class LikeClause {
                 column.defaultText() != null
                         && has(column.isGenerated() ? LikeOption.GENERATED : LikeOption.DEFAULTS);
         if (hasDefault) {
-            copy = copy.withDefaultText(column.defaultText()).withIsGenerated(column.isGenerated());
+            copy =
+                    copy.withDefaultText(column.defaultText())
+                            .withIsGenerated(column.isGenerated())
+                            .withIsVirtual(column.isVirtual());
         }
         return copy;
     }

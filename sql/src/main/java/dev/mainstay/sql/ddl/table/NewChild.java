@@ -98,11 +98,11 @@ final class NewChild {
         }
         ddl.notice("merging multiple inherited definitions of column \"" + column.name() + "\"");
         inherited.checkSameType("inherited column", known, column);
-        if (known.isGenerated() != column.isGenerated()) {
+        if (known.isGenerated() != column.isGenerated()
+                || known.isVirtual() != column.isVirtual()) {
             throw SqlErrors.typeMismatch(
                     "inherited column \"" + column.name() + "\" has a generation conflict");
         }
-        table.change(known, draft -> draft.withIsNotNull(known.isNotNull() || column.isNotNull()));
     }
 
     /// Applies what PARTITION OF says about a column. Returns false for any other table.
@@ -117,16 +117,16 @@ final class NewChild {
         if (!withOptions.add(column.name())) {
             throw ObjectErrors.repeatedColumn(column.name());
         }
-        if (has(definition, ConstrType.IDENTITY) || has(definition, ConstrType.GENERATED)) {
-            throw SqlErrors.notSupported(
-                    (has(definition, ConstrType.IDENTITY) ? "identity" : "generated")
-                            + " columns are not supported on partitions");
+        if (has(definition, ConstrType.IDENTITY)) {
+            throw SqlErrors.notSupported("identity columns are not supported on partitions");
         }
-        table.change(
-                column,
-                draft ->
-                        draft.withIsNotNull(
-                                column.isNotNull() || has(definition, ConstrType.NOTNULL)));
+        for (var constraint : definition.constraints()) {
+            if (constraint.contype() == ConstrType.GENERATED) {
+                // Unlike an inheritance child, a partition cannot generate a plain column.
+                InheritedColumns.checkOwnExpression(
+                        column, constraint.isVirtual() || !column.isGenerated());
+            }
+        }
         return true;
     }
 
@@ -173,15 +173,13 @@ final class NewChild {
             return;
         }
         var first = requireNonNull(sources.getFirst().column(column.name()));
+        if (declares(column, ConstrType.GENERATED)) {
+            return;
+        }
         boolean hasOwn =
                 column.defaultText() != null
                         || column.identity() != IdentityKind.NONE
-                        || statement.tableElts().stream()
-                                .anyMatch(element ->
-                                        element instanceof ColumnDef own
-                                                && own.colname().equals(column.name())
-                                                && (has(own, ConstrType.DEFAULT)
-                                                        || has(own, ConstrType.GENERATED)));
+                        || declares(column, ConstrType.DEFAULT);
         if (hasOwn && first.isGenerated()) {
             throw new SqlException(
                     SqlState.INVALID_COLUMN_DEFINITION,
@@ -210,6 +208,14 @@ final class NewChild {
                     : error.withHint("To resolve the conflict, specify a default explicitly.");
         }
         inherited.copyDefault(sources.getFirst(), first);
+    }
+
+    private boolean declares(Column column, ConstrType kind) {
+        return statement.tableElts().stream()
+                .anyMatch(element ->
+                        element instanceof ColumnDef own
+                                && own.colname().equals(column.name())
+                                && has(own, kind));
     }
 
     /// Adds the indexes, keys and triggers of a partition's parent.

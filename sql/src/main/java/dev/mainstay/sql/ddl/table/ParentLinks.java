@@ -128,20 +128,12 @@ final class ParentLinks {
             throw SqlErrors.typeMismatch("child table is missing column \"" + column.name() + "\"");
         }
         columns.checkMatches(own, column);
-        var problem =
-                column.isNotNull() && !own.isNotNull()
-                        ? "must be marked NOT NULL"
-                        : !column.isGenerated()
-                                ? null
-                                : !own.isGenerated()
-                                        ? "must be a generated column"
-                                        : Objects.equals(own.defaultText(), column.defaultText())
-                                                ? null
-                                                : "has a conflicting generation expression";
-        if (problem != null) {
+        if (column.isGenerated() && !own.isGenerated()) {
             throw SqlErrors.typeMismatch(
-                    "column \"%s\" in child table %s".formatted(own.name(), problem));
+                    "column \"%s\" in child table must be a generated column"
+                            .formatted(own.name()));
         }
+        new NotNullDdl(ddl, child).link(column);
         if (child.bound != null) {
             child.inheritedOnly.add(own.number());
         }

@@ -175,6 +175,7 @@ public final class PartitionDdl {
         draft.bound = null;
         draft.isDetaching = false;
         draft.inheritedOnly.clear();
+        new NotNullDdl(ddl, draft).keepOrphans();
         var keys =
                 table.constraints().stream()
                         .filter(key -> InheritanceTree.isForReferencedPartition(table, key))

@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs ALTER TABLE on a table and then on its descendants: each of them once, and after all its
 /// parents. A descendant repeats the actions that concern it, and takes over what its parents have
@@ -62,7 +64,7 @@ final class RecursiveAlter {
         descendants.forEach(
                 table -> alter(ddl.current(table.oid()), this::applyToChild, this::takeOverRules));
         if (isOnly) {
-            rules.checkNotNull(newlyNotNull());
+            rules.checkNotNull(gainedNotNull().stream().map(one -> one.column().name()).toList());
             new PartitionDdl(ddl).invalidateNewIndexes(root);
             ddl.view().children(root.oid()).forEach(this::keepOrphans);
         } else {
@@ -79,20 +81,33 @@ final class RecursiveAlter {
                     AlterTableCmd.DropColumn _,
                     AlterTableCmd.AlterColumnType _,
                     AlterTableCmd.DropNotNull _,
+                    AlterTableCmd.AddNotNull _,
+                    AlterTableCmd.AlterInheritance _,
                     AlterTableCmd.ColumnDefault _,
                     AlterTableCmd.SetStatistics _,
                     AlterTableCmd.SetStorage _,
+                    AlterTableCmd.SetExpression _,
                     AlterTableCmd.DropExpression _ ->
                     true;
-            case AlterTableCmd.SetNotNull(var name, _) -> !isNotNullInAllPartitions(name);
+            case AlterTableCmd.SetNotNull(var name) -> !isNotNullInAllPartitions(name);
             case AlterTableCmd.AddConstraint(var constraint) ->
                     constraint.fk() == null && !addsIndexOnly(action);
-            case AlterTableCmd.DropConstraint drop -> isInheritable(drop.name());
-            case AlterTableCmd.ValidateConstraint(var name) -> isInheritable(name);
+            case AlterTableCmd.DropConstraint drop ->
+                    isInheritable(drop.name()) || notNullColumn(drop.name()) != null;
+            case AlterTableCmd.ValidateConstraint(var name) ->
+                    isInheritable(name) || notNullColumn(name) != null;
             case AlterTableCmd.SwitchTrigger trigger ->
                     trigger.name() == null && root.kind() == RelationKind.PARTITIONED_TABLE;
             default -> false;
         };
+    }
+
+    /// Returns the column whose NOT NULL constraint had this name before the statement, or null.
+    private @Nullable String notNullColumn(String name) {
+        var constraint = NotNullConstraint.named(NotNullConstraint.of(root), name);
+        return constraint == null || constraint.details().isNoInherit()
+                ? null
+                : constraint.column().name();
     }
 
     private boolean isNotNullInAllPartitions(String name) {
@@ -179,6 +194,9 @@ final class RecursiveAlter {
                     state.apply(action);
                 }
             }
+            case AlterTableCmd.DropConstraint drop when notNullColumn(drop.name()) != null ->
+                    new NotNullActions(state)
+                            .disinherit(requireNonNull(notNullColumn(drop.name())));
             case AlterTableCmd.DropConstraint drop -> {
                 var check = state.before.constraint(drop.name());
                 if (check != null
@@ -200,7 +218,13 @@ final class RecursiveAlter {
                 InheritanceRules.checkNotInKey(state.before, type.name(), "alter");
                 state.apply(action);
             }
-            case AlterTableCmd.AddConstraint _ -> {}
+            // The child takes over the result of these actions at the end.
+            case AlterTableCmd.AddConstraint _,
+                    AlterTableCmd.SetNotNull _,
+                    AlterTableCmd.AddNotNull _,
+                    AlterTableCmd.AlterInheritance _ -> {}
+            case AlterTableCmd.ValidateConstraint(var name)
+                    when !InheritanceTree.passesDown(ddl.current(root.oid()), name) -> {}
             default -> {
                 if (reachesChildren(action)) {
                     state.apply(action);
@@ -244,15 +268,18 @@ final class RecursiveAlter {
             } else {
                 inherited.add(column);
                 inherited.copyDefault(source, column);
+                NotNullConstraint.of(source).stream()
+                        .filter(one -> one.column().equals(column))
+                        .forEach(new NotNullDdl(ddl, state.draft)::inherit);
                 new AddColumn(state).fillInherited(name);
             }
         }
     }
 
-    /// Gives a child the checks and the NOT NULL of a primary key that its parents have gained.
+    /// Gives a child the checks and the NOT NULL constraints that its parents have gained.
     private void takeOverRules(AlterTableState state) {
         var inherited = new InheritedColumns(ddl, state.draft);
-        newlyNotNull().forEach(name -> state.setNotNull(state.column(name)));
+        gainedNotNull().forEach(new NotNullActions(state)::inherit);
         for (int oid : state.draft.parents) {
             var parent = ddl.current(oid);
             for (var check : parent.constraints()) {
@@ -270,17 +297,26 @@ final class RecursiveAlter {
         inherited.keepOrphans();
     }
 
-    /// Returns the columns of the named table that a primary key or SET NOT NULL has made NOT NULL.
-    private List<String> newlyNotNull() {
-        return ddl.current(root.oid()).columns().stream()
-                .filter(column ->
-                        column.isNotNull()
-                                && !requireNonNull(
-                                                added.getOrDefault(column.name(), root)
-                                                        .column(column.name()))
-                                        .isNotNull())
-                .map(Column::name)
+    /// Returns the NOT NULL constraints that the statement has set, validated or made inheritable
+    /// on the named table.
+    private List<NotNullConstraint> gainedNotNull() {
+        return NotNullConstraint.of(ddl.current(root.oid())).stream()
+                .filter(one -> isGained(one.column()))
                 .toList();
+    }
+
+    private boolean isGained(Column column) {
+        var old = requireNonNull(added.getOrDefault(column.name(), root).column(column.name()));
+        return column.passesNotNullDown()
+                && (!old.passesNotNullDown()
+                        || old.isNotNull() != column.isNotNull()
+                        || actions.stream().anyMatch(action -> setsNotNull(action, column.name())));
+    }
+
+    private static boolean setsNotNull(AlterTableCmd action, String column) {
+        return action.equals(new AlterTableCmd.SetNotNull(column))
+                || (action instanceof AlterTableCmd.AddNotNull(var constraint)
+                        && constraint.keys().contains(column));
     }
 
     private void keepOrphans(Relation child) {
@@ -296,7 +332,8 @@ final class RecursiveAlter {
             }
         }
         new InheritedColumns(ddl, draft).keepOrphans();
-        if (!draft.inheritedOnly.equals(child.inheritance().inheritedOnly())) {
+        if (!draft.inheritedOnly.equals(child.inheritance().inheritedOnly())
+                || !draft.columns.equals(child.columns())) {
             ddl.put(draft.build());
         }
     }

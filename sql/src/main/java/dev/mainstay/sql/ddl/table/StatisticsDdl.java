@@ -18,6 +18,7 @@ import dev.mainstay.sql.kind.IndexMethod;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
@@ -122,6 +123,12 @@ public final class StatisticsDdl {
         if (ExprTree.contains(
                 key, part -> part instanceof Expr.Var column && column.attribute() <= 0)) {
             throw SqlErrors.notSupported("statistics creation on system columns is not supported");
+        }
+        if (ExprTree.contains(
+                key,
+                part -> part instanceof Expr.Var column && VirtualColumns.isIn(table, column))) {
+            throw SqlErrors.notSupported(
+                    "statistics creation on virtual generated columns is not supported");
         }
         if (key instanceof Expr.Var column) {
             checkOrdered(table, column.attribute());

@@ -6,7 +6,7 @@
 /// - ALTER TABLE: [AlterTableState], [AlterTablePasses], [AddColumn], [AlterColumnType],
 ///   [TypeWidening], [ColumnActions], [InapplicableActions], [TableFlagDdl], [AlterIndex].
 /// - Constraints: [CheckConstraintDdl], [ForeignKeyDdl], [TemporalForeignKeys], [KeyFromIndex],
-///   [NotNullNames].
+///   [NotNullDdl], [NotNullActions].
 /// - Statistics objects: [StatisticsDdl].
 /// - Triggers and policies: [TriggerDdl], [TransitionTables], [PolicyDdl].
 /// - Inheritance: [NewChild], [ParentLinks], [InheritedColumns], [InheritanceRules],

@@ -6,6 +6,8 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt.CreateRangeStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CollationCatalog;
+import dev.mainstay.sql.catalog.DefaultNames;
+import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
@@ -14,7 +16,6 @@ import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.DefinitionOptions;
-import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.index.OperatorClasses;
 import dev.mainstay.sql.ddl.routine.CreateRoutine;
@@ -197,11 +198,10 @@ public final class CreateRangeType {
     }
 
     private String multirangeName() {
-        int longest = GeneratedNames.NAME_MAX;
+        int longest = DefaultNames.NAME_MAX;
         return name.contains("range")
-                ? GeneratedNames.cut(name.replaceFirst("range", "multirange"), longest)
-                : GeneratedNames.cut(name, longest - MULTIRANGE_SUFFIX.length())
-                        + MULTIRANGE_SUFFIX;
+                ? DefaultNames.cut(name.replaceFirst("range", "multirange"), longest)
+                : DefaultNames.cut(name, longest - MULTIRANGE_SUFFIX.length()) + MULTIRANGE_SUFFIX;
     }
 
     private UserType put(
@@ -228,7 +228,8 @@ public final class CreateRangeType {
                         false,
                         null,
                         List.of(),
-                        references);
+                        references,
+                        NotNull.PLAIN);
         ddl.put(type);
         return type;
     }

@@ -8,6 +8,8 @@ import dev.mainstay.sql.ast.ObjectStmt.AlterDomainStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateDomainStmt;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.NotNull;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.UserType.Check;
@@ -86,7 +88,8 @@ public final class DomainDdl {
                         declared.isNotNull,
                         declared.defaultText,
                         declared.checks,
-                        List.of()));
+                        List.of(),
+                        declared.notNull));
     }
 
     /// Stores a domain that has a new default or check, with the objects that their SQL names.
@@ -102,6 +105,7 @@ public final class DomainDdl {
     /// The constraints of a domain definition.
     private static final class Declared {
         boolean isNotNull;
+        NotNull notNull = NotNull.PLAIN;
         @Nullable String defaultText;
         final List<Check> checks = new ArrayList<>();
     }
@@ -117,7 +121,10 @@ public final class DomainDdl {
                     "specifying constraint enforceability not supported for domains");
         }
         switch (constraint.contype()) {
-            case NOTNULL -> declared.isNotNull = true;
+            case NOTNULL -> {
+                declared.isNotNull = true;
+                declared.notNull = notNull(constraint.conname());
+            }
             case NULL -> {
                 if (declared.isNotNull) {
                     throw SqlErrors.syntax("conflicting NULL/NOT NULL constraints");
@@ -137,6 +144,22 @@ public final class DomainDdl {
             case FOREIGN -> throw impossible("foreign key");
             case IDENTITY, GENERATED ->
                     throw SqlErrors.notSupported("specifying GENERATED not supported for domains");
+        }
+    }
+
+    /// An older build stores no name.
+    private NotNull notNull(@Nullable String name) {
+        return name != null && ddl.allows(Feature.NOT_NULL_CONSTRAINTS)
+                ? NotNull.PLAIN.withName(name)
+                : NotNull.PLAIN;
+    }
+
+    /// Refuses a name for the NOT NULL constraint that a check of the domain has.
+    public static void checkFree(UserType domain, @Nullable String name) {
+        if (domain.checks().stream().anyMatch(check -> check.name().equals(name))) {
+            throw SqlErrors.duplicateObject(
+                    "constraint \"%s\" for domain \"%s\" already exists"
+                            .formatted(name, domain.name()));
         }
     }
 
@@ -224,7 +247,10 @@ public final class DomainDdl {
                     ddl.put(domain.withDomainRules(false, domain.defaultText(), checks));
             case SET_NOT_NULL -> {
                 new DomainValidation(ddl, domain).checkNotNull();
-                ddl.put(domain.withDomainRules(true, domain.defaultText(), checks));
+                if (!domain.isNotNull()) {
+                    checkFree(domain, statement.name());
+                    ddl.put(domain.withIsNotNull(true).withNotNull(notNull(statement.name())));
+                }
             }
             case ADD_CONSTRAINT -> add(statement, domain, checks);
             case DROP_CONSTRAINT -> remove(statement, domain, checks);
@@ -256,6 +282,10 @@ public final class DomainDdl {
 
     private void remove(AlterDomainStmt statement, UserType domain, List<Check> checks) {
         var name = String.valueOf(statement.name());
+        if (NotNullConstraint.named(NotNullConstraint.of(domain), name) != null) {
+            ddl.put(domain.withDomainRules(false, domain.defaultText(), checks));
+            return;
+        }
         if (!checks.removeIf(check -> check.name().equals(name))) {
             var message =
                     "constraint \"%s\" of domain \"%s\" does not exist"

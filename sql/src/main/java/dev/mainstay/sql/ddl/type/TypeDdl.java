@@ -4,6 +4,8 @@ import dev.mainstay.sql.analyze.QualifiedName;
 import dev.mainstay.sql.ast.ObjectStmt.AlterEnumStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CompositeTypeStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateEnumStmt;
+import dev.mainstay.sql.catalog.DefaultNames;
+import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
@@ -99,11 +101,12 @@ public final class TypeDdl {
                         false,
                         null,
                         List.of(),
-                        List.of()));
+                        List.of(),
+                        NotNull.PLAIN));
     }
 
     private static void checkLabel(String label) {
-        if (label.getBytes(StandardCharsets.UTF_8).length > GeneratedNames.NAME_MAX) {
+        if (label.getBytes(StandardCharsets.UTF_8).length > DefaultNames.NAME_MAX) {
             throw new SqlException(SqlState.INVALID_NAME, "invalid enum label \"" + label + "\"")
                     .withDetail("Labels must be 63 bytes or less.");
         }

@@ -448,7 +448,8 @@ public sealed interface Plan {
     /// table's row as input 0, indexed by attribute number − 1.
     ///
     /// @param generated the generated columns, by attribute number
-    /// @param checks the CHECK constraints by oid, in the order of their names
+    /// @param checks the NOT NULL constraints of virtual columns by attribute number, and then the
+    ///   CHECK constraints by oid, in the order of their names
     /// @param indexes the indexes with expressions or a predicate, by oid
     /// @param views the WITH CHECK OPTION conditions of the views that the write goes through
     record RowRules(

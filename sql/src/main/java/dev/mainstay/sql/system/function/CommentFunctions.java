@@ -2,7 +2,9 @@ package dev.mainstay.sql.system.function;
 
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.largeobject.LargeObject;
@@ -53,6 +55,13 @@ final class CommentFunctions {
         if (catalog == LargeObject.CLASS) {
             var found = LargeObjectReader.ofStatement(call.env()).comments(object).iterator();
             return found.hasNext() ? found.next().text() : null;
+        }
+        var notNull =
+                catalog == BuiltInObjects.CLASS_CONSTRAINT
+                        ? NotNullConstraint.find(call.env().planCatalog(), object)
+                        : null;
+        if (notNull != null) {
+            return notNull.details().comment().isEmpty() ? null : notNull.details().comment();
         }
         var text = call.env().planCatalog().comment(catalog, object, column);
         return text == null ? BuiltInComments.of(catalog, object, column) : text;

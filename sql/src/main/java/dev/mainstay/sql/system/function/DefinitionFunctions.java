@@ -3,6 +3,7 @@ package dev.mainstay.sql.system.function;
 import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.Builtins;
@@ -78,6 +79,10 @@ final class DefinitionFunctions {
 
     private static @Nullable Object constraint(CallSite call, int oid, boolean isPretty) {
         CatalogView catalog = call.env().catalog();
+        var notNull = NotNullConstraint.find(catalog, oid);
+        if (notNull != null) {
+            return notNull.definition();
+        }
         for (var object : catalog.mentioning(oid)) {
             if (object instanceof Relation relation) {
                 for (var constraint : relation.constraints()) {

@@ -1,0 +1,45 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.kind.Copyable;
+import dev.mainstay.statemachine.Feature;
+import java.util.Objects;
+
+/// What a descriptor stores about the NOT NULL constraint of a column or a domain, beside the flag.
+/// [NotNullConstraint] derives the rest.
+///
+/// @param name empty for the default name
+/// @param isInheritedOnly whether the table has the constraint only because a parent has it
+/// @param comment empty if there is none
+@Copyable
+public record NotNull(
+        String name,
+        boolean isNotValid,
+        boolean isNoInherit,
+        boolean isInheritedOnly,
+        String comment)
+        implements NotNullBuilder.With {
+
+    /// The usual constraint, and the only one of releases up to 0.3.
+    public static final NotNull PLAIN = new NotNull("", false, false, false, "");
+
+    static void write(CatalogFieldWriter to, NotNull notNull) {
+        to.since(Feature.NOT_NULL_CONSTRAINTS)
+                .optional(notNull.equals(PLAIN) ? null : notNull, NotNull::writeFields);
+    }
+
+    private static void writeFields(CatalogFieldWriter to, NotNull notNull) {
+        to.text(notNull.name)
+                .flag(notNull.isNotValid)
+                .flag(notNull.isNoInherit)
+                .flag(notNull.isInheritedOnly)
+                .text(notNull.comment);
+    }
+
+    static NotNull read(CatalogFieldReader from) {
+        return Objects.requireNonNullElse(from.optional(NotNull::readFields), PLAIN);
+    }
+
+    private static NotNull readFields(CatalogFieldReader from) {
+        return new NotNull(from.name(), from.flag(), from.flag(), from.flag(), from.text());
+    }
+}
