@@ -1,12 +1,14 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A NOT NULL constraint as PostgreSQL 18 shows it: a row of `pg_constraint` with `contype` n.
@@ -71,6 +73,22 @@ public record NotNullConstraint(int oid, String name, Column column) {
         var value =
                 Column.of(0, "", domain.base()).withIsNotNull(true).withNotNull(domain.notNull());
         return List.of(new NotNullConstraint(DerivedOids.notNull(domain.oid(), 0), name, value));
+    }
+
+    /// Returns all constraints of a database that have a stored name or comment, and some others.
+    public static Stream<NotNullConstraint> withDetails(CatalogView catalog) {
+        var ofTables =
+                catalog.relations().stream()
+                        .filter(table ->
+                                table.columns().stream()
+                                        .anyMatch(
+                                                column -> !column.notNull().equals(NotNull.PLAIN)))
+                        .map(NotNullConstraint::of);
+        var ofDomains =
+                catalog.objects(CatalogPrefix.TYPE).stream()
+                        .filter(UserType.class::isInstance)
+                        .map(type -> of((UserType) type));
+        return Stream.concat(ofTables, ofDomains).flatMap(List::stream);
     }
 
     private static String freeName(String owner, @Nullable String column, Set<String> taken) {

@@ -79,7 +79,9 @@ public record PublishedTable(
                 ? member.columns().stream().map(table::column).toList()
                 : table.columns().stream()
                         .filter(column -> !column.isDropped())
-                        .filter(column -> !column.isGenerated() || publication.hasGenerated())
+                        .filter(column ->
+                                !column.isGenerated()
+                                        || (publication.hasGenerated() && !column.isVirtual()))
                         .toList();
     }
 

@@ -1,8 +1,11 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
@@ -23,12 +26,17 @@ final class DumpLosses {
     /// generated column a of table t`. Any of them fails the dump.
     static List<String> changedObjects(CatalogView catalog, List<Relation> dumped) {
         var changed = new ArrayList<String>();
+        dumped.forEach(table -> changed.addAll(changedColumns(catalog, table)));
         return changed;
     }
 
     /// Returns a warning for each kind of name or privilege that a dump of the database lacks.
     static List<String> ofDatabase(CatalogView catalog) {
         var warnings = new ArrayList<String>();
+        if (NotNullConstraint.withDetails(catalog)
+                .anyMatch(one -> !one.hasGeneratedName() || !one.details().comment().isEmpty())) {
+            warnings.add("this dump lacks the names and comments of NOT NULL constraints");
+        }
         if (grantedLetters(catalog).anyMatch(DumpLosses::showsMaintain)) {
             warnings.add(
                     "this database has grants of MAINTAIN, which only pg_dump 17 or later writes");
@@ -62,6 +70,43 @@ final class DumpLosses {
             }
         }
         return warnings;
+    }
+
+    private static List<String> changedColumns(CatalogView catalog, Relation table) {
+        var changed = new ArrayList<String>();
+        for (var column : table.columns()) {
+            var place = "column %s of table %s".formatted(column.name(), table.name());
+            if (column.isVirtual()) {
+                changed.add("virtual generated " + place);
+            } else if (column.isGenerated() && overridesExpression(catalog, table, column)) {
+                changed.add("the generation expression of inherited " + place);
+            }
+            if (column.notNull().isNotValid() || column.notNull().isNoInherit()) {
+                changed.add(
+                        "NOT NULL %s on %s"
+                                .formatted(
+                                        column.notNull().isNotValid() ? "NOT VALID" : "NO INHERIT",
+                                        place));
+            }
+        }
+        return changed;
+    }
+
+    /// Returns whether an inheritance child has another expression than a parent. Only a
+    /// partition's is dumped.
+    private static boolean overridesExpression(CatalogView catalog, Relation table, Column column) {
+        return !table.inheritance().isPartition()
+                && InheritanceTree.parents(catalog, table).stream()
+                        .map(parent -> parent.column(column.name()))
+                        .anyMatch(inherited ->
+                                inherited != null
+                                        && inherited.isGenerated()
+                                        && !expression(inherited).equals(expression(column)));
+    }
+
+    /// Leaves out the oids of functions, which older releases did not write.
+    private static String expression(Column column) {
+        return String.valueOf(column.defaultText()).replaceAll("/\\*oid \\d+\\*/", "");
     }
 
     private static Stream<String> grantedLetters(CatalogView catalog) {

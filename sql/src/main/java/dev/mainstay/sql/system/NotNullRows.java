@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,7 @@ final class NotNullRows {
         }
         var constraints =
                 oid == null
-                        ? commented(catalog)
+                        ? NotNullConstraint.withDetails(catalog)
                         : Stream.ofNullable(NotNullConstraint.find(catalog, oid));
         return constraints
                 .filter(one -> !one.details().comment().isEmpty())
@@ -89,19 +88,5 @@ final class NotNullRows {
                                 one.oid(),
                                 0,
                                 one.details().comment()));
-    }
-
-    private static Stream<NotNullConstraint> commented(CatalogView catalog) {
-        var ofTables =
-                catalog.relations().stream()
-                        .filter(table ->
-                                table.columns().stream()
-                                        .anyMatch(column -> !column.notNull().comment().isEmpty()))
-                        .map(NotNullConstraint::of);
-        var ofDomains =
-                catalog.objects(CatalogPrefix.TYPE).stream()
-                        .filter(UserType.class::isInstance)
-                        .map(type -> NotNullConstraint.of((UserType) type));
-        return Stream.concat(ofTables, ofDomains).flatMap(List::stream);
     }
 }

@@ -240,6 +240,11 @@ final class PublicationMemberDdl {
                 throw SqlErrors.invalidColumnReference(
                         "cannot use system column \"" + name + "\" in publication column list");
             }
+            if (column.isVirtual()) {
+                throw SqlErrors.invalidColumnReference(
+                        "cannot use virtual generated column \"%s\" in publication column list"
+                                .formatted(name));
+            }
             if (column.isGenerated()) {
                 ddl.context.transactions().require(Feature.NEWER_REPLICATION);
             }

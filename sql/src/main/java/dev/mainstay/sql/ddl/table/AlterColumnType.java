@@ -85,13 +85,7 @@ final class AlterColumnType {
         var value =
                 column.isVirtual()
                         ? null
-                        : virtualColumns()
-                                .expand(
-                                        value(
-                                                column,
-                                                changed,
-                                                action.def().rawDefault(),
-                                                table.before));
+                        : value(column, changed, action.def().rawDefault(), table.before);
         checkUnused(column);
         changeDefault(column, changed);
         changed.missing(null);
@@ -180,13 +174,15 @@ final class AlterColumnType {
         var source =
                 using == null ? new Expression.ColumnRef(List.of(column.name()), false, -1) : using;
         try {
-            return new Analyzer(ddl.analyzer())
-                    .analyzeExpression(
-                            source,
-                            old,
-                            DdlExpressionKind.TRANSFORM,
-                            changed.type(),
-                            changed.typmod());
+            var value =
+                    new Analyzer(ddl.analyzer())
+                            .analyzeExpression(
+                                    source,
+                                    old,
+                                    DdlExpressionKind.TRANSFORM,
+                                    changed.type(),
+                                    changed.typmod());
+            return virtualColumns().expand(value);
         } catch (SqlException e) {
             if (e.state() != SqlState.CANNOT_COERCE) {
                 throw e;

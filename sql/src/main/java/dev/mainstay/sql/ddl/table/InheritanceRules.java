@@ -66,19 +66,6 @@ public final class InheritanceRules {
                         column != null && column.rejectsNull(),
                         "column \"" + name + "\" is marked NOT NULL in parent table");
             }
-            case AlterTableCmd.AddNotNull(var constraint)
-                    when !constraint.attributes().isNoInherit() ->
-                    checkReachesChildren(constraint.keys().getFirst());
-            case AlterTableCmd.AlterInheritance(var name, boolean isNoInherit) when !isNoInherit ->
-                    refuseIf(
-                            leavesChildren && notNull(name) != null,
-                            "constraint must be altered in child tables too");
-            case AlterTableCmd.ValidateConstraint(var name) when notNull(name) != null -> {
-                var details = requireNonNull(notNull(name)).details();
-                refuseIf(
-                        leavesChildren && details.isNotValid() && !details.isNoInherit(),
-                        "constraint must be validated on child tables too");
-            }
             case AlterTableCmd.DropExpression drop -> checkDropExpression(drop.name());
             case AlterTableCmd.AddConstraint(var constraint) -> checkAdd(constraint);
             case AlterTableCmd.DropConstraint drop when table.constraint(drop.name()) != null -> {
@@ -101,6 +88,25 @@ public final class InheritanceRules {
             case AlterTableCmd.RelOptions(var options, boolean isReset)
                     when table.isPartitioned() && !isReset ->
                     throw PartitionKeyDdl.noParameter(options.getFirst().defname());
+            default -> checkNotNullAction(action);
+        }
+    }
+
+    private void checkNotNullAction(AlterTableCmd action) {
+        switch (action) {
+            case AlterTableCmd.AddNotNull(var constraint)
+                    when !constraint.attributes().isNoInherit() ->
+                    checkReachesChildren(constraint.keys().getFirst());
+            case AlterTableCmd.AlterInheritance(var name, boolean isNoInherit) when !isNoInherit ->
+                    refuseIf(
+                            leavesChildren && notNull(name) != null,
+                            "constraint must be altered in child tables too");
+            case AlterTableCmd.ValidateConstraint(var name) when notNull(name) != null -> {
+                var details = requireNonNull(notNull(name)).details();
+                refuseIf(
+                        leavesChildren && details.isNotValid() && !details.isNoInherit(),
+                        "constraint must be validated on child tables too");
+            }
             default -> {}
         }
     }
