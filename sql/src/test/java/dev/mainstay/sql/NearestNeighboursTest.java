@@ -43,6 +43,7 @@ class NearestNeighboursTest {
         "hnsw, v, vector_l2_ops, <->",
         "hnsw, v, vector_cosine_ops, <=>",
         "hnsw, v, vector_l1_ops, <+>",
+        "hnsw, v::sparsevec(25), sparsevec_l2_ops, <->",
         "ivfflat, v::halfvec(25), halfvec_ip_ops, <#>",
         "ivfflat, binary_quantize(v)::bit(25), bit_hamming_ops, <~>"
     })

@@ -61,6 +61,7 @@ class VectorGraphsTest {
         "hnsw, v, vector_cosine_ops, <=>",
         "hnsw, v, vector_l1_ops, <+>",
         "hnsw, v::halfvec(6), halfvec_ip_ops, <#>",
+        "hnsw, v::sparsevec(6), sparsevec_cosine_ops, <=>",
         "ivfflat, v, vector_l2_ops, <->"
     })
     void everyDistance_findsTheNearestAmongFewEntries(
@@ -68,13 +69,13 @@ class VectorGraphsTest {
         fill(4 * ROWS);
         run("create index on item using %s ((%s) %s)".formatted(method, key, operatorClass));
         build();
-        assertRecall(key + " " + operator);
+        assertRecall(key + " " + operator, operatorClass.substring(0, operatorClass.indexOf('_')));
     }
 
     @Test
     void search_seesItsSnapshotAndItsOwnWrites() {
         fillAndBuild();
-        assertRecall("v <->");
+        assertRecall("v <->", "vector");
         var before = run(AT_EDGE);
 
         run(other, "begin; insert into item values (-1, " + EDGE + ")");
@@ -185,7 +186,7 @@ class VectorGraphsTest {
             assertExact(AT_EDGE);
             // The graphs of all rounds together would not fit.
             while (upkeep.run(4_000_000, refused::add)) {}
-            assertRecall("v <->");
+            assertRecall("v <->", "vector");
         }
         assertThat(refused).isEmpty();
         run("delete from item where id >= 2");
@@ -282,11 +283,13 @@ class VectorGraphsTest {
     }
 
     /// @param distance a key and an operator
-    private void assertRecall(String distance) {
+    private void assertRecall(String distance, String type) {
         long found = 0;
         int compared = 0;
         for (int i = 0; i < 10; i++) {
-            var query = "select id from item order by %s %s limit 5".formatted(distance, vector());
+            var query =
+                    "select id from item order by %s %s::vector::%s limit 5"
+                            .formatted(distance, vector(), type);
             found += run(query).stream().filter(exact(query)::contains).count();
             compared += compared(query);
         }

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.FloatVector;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.SparseVector;
 import java.util.List;
 
 /// Encodes the modifiers of a type name, such as `(10, 2)`, as a typmod. As in PostgreSQL,
@@ -39,6 +40,7 @@ final class TypeModifiers {
             case Oids.BIT -> length("bit", MAX_BITS, modifiers);
             case Oids.VARBIT -> length("varbit", MAX_BITS, modifiers);
             case Oids.VECTOR -> FloatVector.Precision.SINGLE.typmod(only(modifiers));
+            case Oids.SPARSEVEC -> SparseVector.typmod(only(modifiers));
             case Oids.HALFVEC -> FloatVector.Precision.HALF.typmod(only(modifiers));
             case Oids.NUMERIC -> numeric(modifiers);
             case Oids.TIME, Oids.TIMETZ, Oids.TIMESTAMP, Oids.TIMESTAMPTZ ->

@@ -8,15 +8,15 @@ import java.nio.ByteOrder;
 /// A vector that is rounded to a code of four bits for each element. The methods read it in place,
 /// at an offset of an array. Part of the disk format.
 ///
-/// The header has five floats and the sum of the codes. The floats are the least element, the step
-/// from code to code, the norm of the row's vector, the norm of the rounding errors, and the
+/// The header has five floats and the sum of the codes. The floats are the norm of the row's
+/// vector, the least element, the step from code to code, the norm of the rounding errors, and the
 /// squared norm of the rounded vector. Then each block of 64 elements has four words, one for each
 /// bit of the codes, so that an inner product takes 16 population counts for a block.
 final class VectorCodes {
 
-    private static final int LEAST = 0;
-    private static final int STEP = 4;
-    private static final int NORM = 8;
+    private static final int NORM = 0;
+    private static final int LEAST = 4;
+    private static final int STEP = 8;
     private static final int ERROR = 12;
     private static final int SQUARES = 16;
     private static final int SUM = 20;
@@ -60,9 +60,9 @@ final class VectorCodes {
         }
         ByteBuffer.wrap(codes)
                 .order(ByteOrder.LITTLE_ENDIAN)
+                .putFloat((float) norm)
                 .putFloat(least)
                 .putFloat(step)
-                .putFloat((float) norm)
                 .putFloat((float) (isL1 ? errors : Math.sqrt(errors)))
                 .putFloat((float) squares)
                 .putInt(sum);
@@ -129,7 +129,7 @@ final class VectorCodes {
         return (int) INT.get(bytes, offset);
     }
 
-    private static double floatAt(byte[] bytes, int offset) {
+    static double floatAt(byte[] bytes, int offset) {
         return Float.intBitsToFloat(intAt(bytes, offset));
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.index;
 
 import dev.mainstay.sql.type.BitString;
 import dev.mainstay.sql.type.FloatVector;
+import dev.mainstay.sql.type.SparseVector;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -13,7 +14,7 @@ import java.util.function.ToDoubleFunction;
 ///
 /// A token has the byte 1, a hash of the rest in two bytes, and the number of dimensions in four.
 /// The hash shuffles the entries, so that a scan does not meet ever nearer rows. Then come the
-/// [VectorCodes], or the bits of a bit string in whole words.
+/// [VectorCodes], the [SparseCodes], or the bits of a bit string in whole words.
 public final class VectorTokenizer implements Tokenizer {
 
     /// In the key of an entry, the token follows the five bytes of the index's prefix and the
@@ -34,9 +35,11 @@ public final class VectorTokenizer implements Tokenizer {
     }
 
     private final Metric metric;
+    private final boolean isSparse;
 
     /// @param operatorClass a name such as `vector_cosine_ops`
     public VectorTokenizer(String operatorClass) {
+        isSparse = operatorClass.startsWith("sparsevec");
         metric =
                 switch (operatorClass.substring(operatorClass.indexOf('_'))) {
                     case "_l2_ops" -> Metric.L2;
@@ -53,6 +56,11 @@ public final class VectorTokenizer implements Tokenizer {
     public void tokens(Object value, Consumer<byte[]> to) {
         if (value instanceof BitString bits) {
             to.accept(token(bits.length(), words(bits)));
+            return;
+        }
+        if (value instanceof SparseVector sparse) {
+            SparseCodes.checkIndexable(sparse);
+            to.accept(token(sparse.dimensions(), SparseCodes.encode(sparse)));
             return;
         }
         var elements = elements(value);
@@ -120,7 +128,10 @@ public final class VectorTokenizer implements Tokenizer {
         if (metric == Metric.HAMMING || metric == Metric.JACCARD) {
             return true;
         }
-        double norm = VectorCodes.norm(key, CODES);
+        return hasDistances(VectorCodes.norm(key, CODES));
+    }
+
+    private boolean hasDistances(double norm) {
         return isModerate(norm) && (norm > 0 || metric != Metric.COSINE);
     }
 
@@ -129,6 +140,9 @@ public final class VectorTokenizer implements Tokenizer {
         int dimensions = dimensions(a);
         if (dimensions != dimensions(b)) {
             return Float.MAX_VALUE;
+        }
+        if (isSparse) {
+            return sparseDistance(a, b, CODES);
         }
         return switch (metric) {
             case L2, COSINE ->
@@ -147,6 +161,21 @@ public final class VectorTokenizer implements Tokenizer {
                 yield sum;
             }
             case HAMMING, JACCARD -> bitDistance(a, b, CODES);
+        };
+    }
+
+    /// Returns a number that grows with the distance between an entry and the [SparseCodes] at an
+    /// offset of another array.
+    private double sparseDistance(byte[] key, byte[] other, int offset) {
+        double sum = SparseCodes.combine(key, CODES, other, offset, metric != Metric.L1);
+        double a = VectorCodes.norm(key, CODES);
+        double b = VectorCodes.norm(other, offset);
+        return switch (metric) {
+            case L2 -> a * a + b * b - 2 * sum;
+            case INNER_PRODUCT -> -sum;
+            case COSINE -> -sum / (a * b);
+            case L1 -> sum;
+            case HAMMING, JACCARD -> throw new AssertionError(metric);
         };
     }
 
@@ -173,6 +202,9 @@ public final class VectorTokenizer implements Tokenizer {
         if (query instanceof BitString bits) {
             return new OfBits(bits);
         }
+        if (query instanceof SparseVector sparse) {
+            return new OfSparse(sparse);
+        }
         var elements = elements(query);
         return metric == Metric.L1 ? new OfL1(elements) : new OfProducts(elements, deviations);
     }
@@ -194,6 +226,39 @@ public final class VectorTokenizer implements Tokenizer {
                 set(bitDistance(key, words, 0), 0);
             } else {
                 setUnknown();
+            }
+        }
+    }
+
+    /// The distances of sparse vectors. The bounds allow for sums in single precision.
+    private final class OfSparse extends DistanceEstimator {
+
+        private final int dimensions;
+        private final byte[] codes;
+
+        OfSparse(SparseVector query) {
+            dimensions = query.dimensions();
+            codes = SparseCodes.encode(query);
+        }
+
+        @Override
+        public void estimate(byte[] key) {
+            double norm = VectorCodes.norm(key, CODES);
+            double queryNorm = VectorCodes.norm(codes, 0);
+            if (dimensions(key) != dimensions || !isModerate(norm) || !hasDistances(queryNorm)) {
+                setUnknown();
+            } else if (!hasDistances(norm)) {
+                set(Double.POSITIVE_INFINITY, 0);
+            } else {
+                double distance = sparseDistance(key, codes, 0);
+                double scale =
+                        switch (metric) {
+                            case L2 -> norm * norm + queryNorm * queryNorm;
+                            case INNER_PRODUCT -> norm * queryNorm;
+                            case COSINE -> 1;
+                            case L1, HAMMING, JACCARD -> distance;
+                        };
+                set(distance, 1e-5 * scale);
             }
         }
     }
@@ -239,7 +304,7 @@ public final class VectorTokenizer implements Tokenizer {
         OfProducts(double[] query, double deviations) {
             dimensions = query.length;
             double norm = prepare(query);
-            isKnown = isModerate((float) norm) && (norm > 0 || metric != Metric.COSINE);
+            isKnown = hasDistances((float) norm);
             querySquares = metric == Metric.COSINE ? 1 : norm * norm;
             margin = deviations / Math.sqrt(dimensions);
             coarse = VectorCodes.encode(query, norm, false);

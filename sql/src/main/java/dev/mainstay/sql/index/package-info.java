@@ -7,7 +7,7 @@
 ///   [JsonbTokenizer], [RangeTokenizer], [InetTokenizer], [LexemeTokenizer], [TrigramTokenizer],
 ///   [HstoreTokenizer], [LtreeTokenizer].
 /// - Nearest neighbours (`hnsw`, `ivfflat`): [VectorTokenizer], [VectorRotation], [VectorCodes],
-///   [DistanceEstimator], [VectorGraph].
+///   [SparseCodes], [DistanceEstimator], [VectorGraph].
 /// - Exclusion constraints: [ExclusionLocks].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.

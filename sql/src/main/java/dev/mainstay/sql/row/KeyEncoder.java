@@ -22,6 +22,7 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.RowId;
+import dev.mainstay.sql.type.SparseVector;
 import dev.mainstay.sql.type.TextCodec;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.TsQuery;
@@ -134,6 +135,7 @@ public interface KeyEncoder {
             case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);
             case Oids.BIT, Oids.VARBIT -> (sink, value) -> text(sink, value.toString());
             case Oids.VECTOR, Oids.HALFVEC -> KeyEncoder::vector;
+            case Oids.SPARSEVEC -> KeyEncoder::sparseVector;
             case Oids.FLOAT4 -> (sink, value) -> sink.int4(ordered((Float) value));
             case Oids.FLOAT8 -> (sink, value) -> sink.int8(ordered((Double) value));
             case Oids.NUMERIC -> (sink, value) -> NumericKeys.write(sink, (Numeric) value);
@@ -186,6 +188,18 @@ public interface KeyEncoder {
             sink.int1(1).int4(ordered(element));
         }
         sink.int1(0);
+    }
+
+    /// The first element that is not zero decides: a negative one sorts the earlier, and a positive
+    /// one the later, the lower its position. The end sorts before any element at its position.
+    private static void sparseVector(KeyBuilder sink, Object value) {
+        var vector = (SparseVector) value;
+        for (int i = 0; i < vector.positions().length; i++) {
+            int position = vector.positions()[i];
+            float element = vector.elements()[i];
+            sink.int4(element < 0 ? position : ~position).int1(1).int4(ordered(element));
+        }
+        sink.int4(vector.dimensions()).int1(0);
     }
 
     private static void text(KeyBuilder sink, Object value) {

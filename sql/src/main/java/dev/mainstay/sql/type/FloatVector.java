@@ -51,50 +51,60 @@ public record FloatVector(Precision precision, float[] elements)
         }
 
         float element(float number) {
-            if (!Float.isFinite(number)) {
-                throw invalid(
-                        (Float.isNaN(number) ? "NaN" : "infinite value")
-                                + " not allowed in "
-                                + typeName);
-            }
-            float rounded = round(number);
+            float rounded = round(finite(number, typeName));
             if (Float.isInfinite(rounded)) {
-                throw outOfRange(FloatText.write(number, 1));
+                throw outOfRange(FloatText.write(number, 1), typeName);
             }
             return rounded;
         }
 
-        SqlException outOfRange(String number) {
-            return SqlErrors.numberOutOfRange(
-                    "\"%s\" is out of range for type %s".formatted(number, typeName));
-        }
-
         /// @param typmod the required number of dimensions, or -1
         public void checkDimensions(long dimensions, int typmod) {
-            if (dimensions < 1) {
-                throw invalid(typeName + " must have at least 1 dimension");
-            }
-            if (dimensions > DIMENSIONS_MAX) {
-                throw SqlErrors.limitExceeded(
-                        typeName + " cannot have more than " + DIMENSIONS_MAX + " dimensions");
-            }
-            if (typmod != -1 && typmod != dimensions) {
-                throw invalid("expected " + typmod + " dimensions, not " + dimensions);
-            }
+            FloatVector.checkDimensions(typeName, DIMENSIONS_MAX, dimensions, typmod);
         }
 
         /// Returns the type modifier of `vector(dimensions)`.
         public int typmod(int dimensions) {
-            if (dimensions < 1 || dimensions > DIMENSIONS_MAX) {
-                throw SqlErrors.invalidParameter(
-                        "dimensions for type "
-                                + typeName
-                                + (dimensions < 1
-                                        ? " must be at least 1"
-                                        : " cannot exceed " + DIMENSIONS_MAX));
-            }
-            return dimensions;
+            return FloatVector.typmod(typeName, DIMENSIONS_MAX, dimensions);
         }
+    }
+
+    static float finite(float number, String typeName) {
+        if (!Float.isFinite(number)) {
+            throw invalid(
+                    (Float.isNaN(number) ? "NaN" : "infinite value")
+                            + " not allowed in "
+                            + typeName);
+        }
+        return number;
+    }
+
+    static SqlException outOfRange(String number, String typeName) {
+        return SqlErrors.numberOutOfRange(
+                "\"%s\" is out of range for type %s".formatted(number, typeName));
+    }
+
+    static void checkDimensions(String typeName, int most, long dimensions, int typmod) {
+        if (dimensions < 1) {
+            throw invalid(typeName + " must have at least 1 dimension");
+        }
+        if (dimensions > most) {
+            throw SqlErrors.limitExceeded(
+                    typeName + " cannot have more than " + most + " dimensions");
+        }
+        if (typmod != -1 && typmod != dimensions) {
+            throw invalid("expected " + typmod + " dimensions, not " + dimensions);
+        }
+    }
+
+    static int typmod(String typeName, int most, int dimensions) {
+        if (dimensions < 1 || dimensions > most) {
+            throw SqlErrors.invalidParameter(
+                    "dimensions for type "
+                            + typeName
+                            + (dimensions < 1 ? " must be at least 1" : " cannot exceed " + most));
+        }
+        return dimensions;
     }
 
     /// Returns the error 22000, which pgvector gives for most values that it refuses.

@@ -32,7 +32,7 @@ record FloatVectorCodec(Precision precision) implements Codec {
         do {
             precision.checkDimensions(count + 1, -1);
             int from = Ascii.skipSpace(text, at + 1);
-            int to = endOfNumber(text, from);
+            int to = endOfNumber(text, from, ']');
             elements[count++] = element(text.substring(from, to), text);
             at = Ascii.skipSpace(text, to);
         } while (text.startsWith(",", at));
@@ -46,12 +46,12 @@ record FloatVectorCodec(Precision precision) implements Codec {
         return new FloatVector(precision, Arrays.copyOf(elements, count));
     }
 
-    private static int endOfNumber(String text, int from) {
+    static int endOfNumber(String text, int from, char bracket) {
         int at = from;
         while (at < text.length()
                 && text.charAt(at) > ' '
                 && text.charAt(at) != ','
-                && text.charAt(at) != ']') {
+                && text.charAt(at) != bracket) {
             at++;
         }
         return at;
@@ -59,26 +59,29 @@ record FloatVectorCodec(Precision precision) implements Codec {
 
     /// Unlike the type `real`, a vector takes a number that is too small as zero.
     private float element(String word, String text) {
-        float number;
-        try {
-            if (word.indexOf('x') + word.indexOf('X') > -2 && HEXADECIMAL.matcher(word).matches()) {
-                number = Float.parseFloat(Ascii.lower(word).contains("p") ? word : word + "p0");
-            } else if (word.endsWith(".")
-                    || Ascii.isDigitAt(word, Math.max(0, word.length() - 1))) {
-                number = Float.parseFloat(word);
-            } else if (NOT_FINITE.matcher(word).matches()) {
-                return precision.element(FloatText.readReal(word));
-            } else {
-                throw malformed(text);
-            }
-        } catch (NumberFormatException _) {
-            throw malformed(text);
-        }
-        float rounded = precision.round(number);
+        float rounded = precision.round(number(word, precision.typeName(), text));
         if (Float.isInfinite(rounded)) {
-            throw precision.outOfRange(word);
+            throw FloatVector.outOfRange(word, precision.typeName());
         }
         return rounded;
+    }
+
+    /// Reads an element of a text. The result is infinite if the number is too large.
+    static float number(String word, String typeName, String text) {
+        try {
+            if (word.indexOf('x') + word.indexOf('X') > -2 && HEXADECIMAL.matcher(word).matches()) {
+                return Float.parseFloat(Ascii.lower(word).contains("p") ? word : word + "p0");
+            }
+            if (word.endsWith(".") || Ascii.isDigitAt(word, Math.max(0, word.length() - 1))) {
+                return Float.parseFloat(word);
+            }
+        } catch (NumberFormatException _) {
+            throw InputErrors.invalidSyntax(typeName, text);
+        }
+        if (NOT_FINITE.matcher(word).matches()) {
+            return FloatVector.finite(FloatText.readReal(word), typeName);
+        }
+        throw InputErrors.invalidSyntax(typeName, text);
     }
 
     private SqlException malformed(String text) {

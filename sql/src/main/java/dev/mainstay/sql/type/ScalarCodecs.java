@@ -25,7 +25,8 @@ final class ScalarCodecs {
         codecs.add("pg_snapshot_in", new SnapshotCodec())
                 .add("txid_snapshot_in", new SnapshotCodec());
         codecs.add("vector_in", new FloatVectorCodec(FloatVector.Precision.SINGLE))
-                .add("halfvec_in", new FloatVectorCodec(FloatVector.Precision.HALF));
+                .add("halfvec_in", new FloatVectorCodec(FloatVector.Precision.HALF))
+                .add("sparsevec_in", new SparseVectorCodec());
         codecs.add("anyarray_in", new AnyArrayCodec());
         codecs.add("aclitemin", new AclItemCodec());
         codecs.add("hstore_in", new HstoreCodec());

@@ -65,9 +65,11 @@ public final class TypeNames {
         };
     }
 
-    /// Returns the `(3)` of `vector(3)` or `halfvec(3)`, and nothing for any other type.
+    /// Returns the `(3)` of `vector(3)` and its like, and nothing for any other type.
     public static String dimensions(PgType type, int typmod) {
-        return type.codec() instanceof FloatVectorCodec ? length(typmod) : "";
+        return type.codec() instanceof FloatVectorCodec || type.codec() instanceof SparseVectorCodec
+                ? length(typmod)
+                : "";
     }
 
     private static String length(int length) {

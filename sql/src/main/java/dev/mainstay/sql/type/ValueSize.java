@@ -30,6 +30,7 @@ public final class ValueSize {
             case Bytes bytes -> 2 * HEADER + bytes.length();
             case byte[] bytes -> HEADER + bytes.length;
             case Object[] values -> of(values);
+            case SparseVector vector -> OTHER + 2L * Float.BYTES * vector.elements().length;
             case FloatVector vector -> OTHER + (long) Float.BYTES * vector.dimensions();
             case RowId id -> OTHER + of(id.key());
             case PgArray array -> ofParts(array.elements());

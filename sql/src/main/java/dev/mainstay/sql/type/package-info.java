@@ -35,6 +35,7 @@
 /// | uuid | `java.util.UUID` |
 /// | jsonb | [Json] |
 /// | vector, halfvec | [FloatVector] |
+/// | sparsevec | [SparseVector] |
 /// | hstore | [Hstore] |
 /// | ltree, lquery, ltxtquery | [Ltree], [Lquery], [Ltxtquery] |
 /// | jsonpath | `json.path.JsonPath` |

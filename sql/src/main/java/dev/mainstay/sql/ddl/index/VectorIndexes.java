@@ -21,6 +21,7 @@ final class VectorIndexes {
                 switch (OperatorClass.of(operatorClass).input()) {
                     case Oids.VECTOR -> 2_000;
                     case Oids.HALFVEC -> 4_000;
+                    case Oids.SPARSEVEC -> Integer.MAX_VALUE;
                     default -> 64_000;
                 };
         if (typmod > most) {

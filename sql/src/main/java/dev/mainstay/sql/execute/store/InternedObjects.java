@@ -9,6 +9,7 @@ import dev.mainstay.sql.type.Ltxtquery;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.SparseVector;
 import dev.mainstay.sql.type.TsQuery;
 import dev.mainstay.sql.type.TsVector;
 import dev.mainstay.sql.type.Types;
@@ -59,6 +60,7 @@ final class InternedObjects {
     static @Nullable PgType typeOf(Object value) {
         return switch (value) {
             case FloatVector vector -> Types.get(vector.precision().oid());
+            case SparseVector _ -> Types.get(Oids.SPARSEVEC);
             case Numeric _ -> Types.get(Oids.NUMERIC);
             case Hstore _ -> Types.get(Oids.HSTORE);
             case Ltree _ -> Types.get(Oids.LTREE);

@@ -28,6 +28,7 @@ public final class FloatVectorFunctions {
     public static void register(Builtins builtins) {
         VectorDistances.register(builtins);
         VectorAverage.register(builtins);
+        SparseVectorFunctions.register(builtins);
         for (var precision : Precision.values()) {
             registerCasts(builtins, precision);
             registerOperators(builtins, precision.typeName() + "_");
@@ -89,14 +90,14 @@ public final class FloatVectorFunctions {
         return elements;
     }
 
-    private static int modifier(PgArray modifiers) {
+    static int modifier(PgArray modifiers) {
         if (modifiers.elements().length != 1 || !(modifiers.elements()[0] instanceof String text)) {
             throw SqlErrors.invalidParameter("invalid type modifier");
         }
         return (Integer) Types.get(Oids.INT4).codec().parse(text, -1, Formats.DEFAULT);
     }
 
-    private static float[] elements(PgArray array) {
+    static float[] elements(PgArray array) {
         if (array.dimensions() > 1) {
             throw FloatVector.invalid("array must be 1-D");
         }

@@ -5,7 +5,7 @@
 /// - `fuzzystrmatch`: [FuzzyMatchFunctions], [Metaphone].
 /// - `ltree`: [LtreeFunctions].
 /// - `pg_trgm`: [TrigramFunctions], and [Trigrams], which indexes use too.
-/// - `vector`: [FloatVectorFunctions], [VectorDistances], [VectorAverage].
+/// - `vector`: [FloatVectorFunctions], [SparseVectorFunctions], [VectorDistances], [VectorAverage].
 @NullMarked
 package dev.mainstay.sql.function.extension;
 
