@@ -152,6 +152,20 @@ class VectorGraphsTest {
 
     @Tag("long")
     @Test
+    void indexThatIsSearched_takesTheMemoryOfAnIdleOne() {
+        fill(ROWS);
+        run("create index on item using hnsw (v vector_ip_ops) with (m = 6)");
+        while (upkeep.run(2_000_000, refused::add)) {}
+        run(INDEX);
+        while (upkeep.run(2_000_000, refused::add)) {}
+        assertThat(refused).containsExactly("tested of database postgres");
+        assertThat(compared(AT_EDGE)).isEqualTo(ROWS);
+        while (upkeep.run(2_000_000, refused::add)) {}
+        assertFromGraph(AT_EDGE);
+    }
+
+    @Tag("long")
+    @Test
     void graph_followsDdlAndLostHistory() {
         fillAndBuild();
         for (var ddl :

@@ -97,6 +97,31 @@ class NodeHeapTest {
     }
 
     @Test
+    void releasableData_isGivenUp_onlyIfThatMakesRoom() {
+        live = 400 * MB;
+        var data =
+                new NodeHeap.Releasable() {
+                    long bytes = 200 * MB;
+
+                    @Override
+                    public long heldBytes() {
+                        return bytes;
+                    }
+
+                    @Override
+                    public void release() {
+                        live -= bytes;
+                        bytes = 0;
+                    }
+                };
+        heap.addReleasable(data);
+        assertThatThrownBy(() -> heap.need(500 * MB)).isInstanceOf(SqlException.class);
+        assertThat(data.bytes).isPositive();
+        heap.need(300 * MB);
+        assertThat(data.bytes).isZero();
+    }
+
+    @Test
     void smallPieces_areNeverRefused() {
         live = 900 * MB;
 
