@@ -39,11 +39,12 @@ class PgvectorClientTest {
     void vectors_areStoredAndFoundAcrossAFailover() throws Exception {
         try (var cluster = MainstayCluster.startCalm(3)) {
             int old = cluster.awaitLeader();
+            // A connection looks the types up when it registers them.
+            Queries.rows(cluster.sqlPort(old), "create extension vector");
             try (var session = connect(cluster)) {
                 Queries.rows(
                         session,
                         """
-                        create extension vector;
                         create table items (
                             id int primary key, v vector(8), h halfvec(8), s sparsevec(8));
                         create index on items using hnsw (v vector_l2_ops)\
