@@ -74,4 +74,26 @@ class DumpGuardTest {
                 .containsExactly(
                         "a dump of the roles lacks: GRANT a TO b WITH INHERIT true, SET false");
     }
+
+    @Test
+    void aTemporalKey_failsADumpOfItsTable_inTheShapeOf15() {
+        ask("create table t (k int4range, r int4range, unique (k, r without overlaps))");
+        var oid = ask("select 't'::regclass::oid").lines().findFirst().orElseThrow();
+        var columns =
+                ("SELECT\n"
+                     + "a.attrelid,\n"
+                     + "a.attnum,\n"
+                     + "1 FROM unnest('{%s}'::pg_catalog.oid[]) AS src(tbloid), pg_attribute a"
+                     + " LIMIT 0")
+                        .formatted(oid);
+        var client = new TextClient();
+        try (var session = server.open(client)) {
+            client.ask(session, "begin");
+            assertThat(client.ask(session, columns))
+                    .startsWith("! 0A000")
+                    .contains("temporal key t_k_r_key of table t");
+            client.ask(session, "rollback; set ha.postgres_version = 18; begin");
+            assertThat(client.ask(session, columns)).doesNotContain("!");
+        }
+    }
 }

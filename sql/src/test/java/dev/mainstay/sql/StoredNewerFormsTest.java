@@ -52,6 +52,25 @@ class StoredNewerFormsTest {
     }
 
     @Test
+    void aNewerConstraint_isStoredOnlyAfterTheUpgrade() {
+        var definitions =
+                List.of(
+                        "alter table t add unique (k, r without overlaps)",
+                        "alter table t add check (k > 0) not enforced",
+                        "alter table t alter constraint own not enforced",
+                        "alter table p add exclude (k with =)",
+                        "alter table p add foreign key (k) references t not valid",
+                        BODY.formatted("merge into v using t on true when matched then delete"));
+        replica.setFormat(3);
+        ask("create extension btree_gist");
+        ask("create table t (k int primary key constraint own references t, r int4range)");
+        ask("create table p (k int) partition by list (k); create view v as table t");
+        assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).startsWith("! 55000"));
+        replica.setFormat(4);
+        assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).doesNotStartWith("!"));
+    }
+
+    @Test
     void whatIsStoredInAnOlderForm_needsNoUpgrade() {
         replica.setFormat(3);
         ask("create function uuidv7() returns int return 7");

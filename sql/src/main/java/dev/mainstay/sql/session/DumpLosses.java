@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Privileges;
@@ -27,6 +28,15 @@ final class DumpLosses {
     static List<String> changedObjects(CatalogView catalog, List<Relation> dumped) {
         var changed = new ArrayList<String>();
         dumped.forEach(table -> changed.addAll(changedColumns(catalog, table)));
+        for (var table : dumped) {
+            // pg_dump writes a key from its columns, and so without WITHOUT OVERLAPS.
+            table.indexes().stream()
+                    .filter(Index::isTemporal)
+                    .forEach(index ->
+                            changed.add(
+                                    "temporal key %s of table %s"
+                                            .formatted(index.name(), table.name())));
+        }
         return changed;
     }
 
