@@ -58,10 +58,18 @@ public final class MemoryServer implements Server {
 
     /// Returns a follower whose sessions have `ha.route = leader`.
     static MemoryServer routed() {
+        return routed(new OneNodeCluster());
+    }
+
+    /// @param cluster the follower's
+    static MemoryServer routed(Cluster cluster) {
         var first = new MemoryReplica();
         var leader = new MemoryServer(first.newTransactionManager());
         first.setCounting(leader.engine::serveSequenceRequest);
-        var follower = new MemoryServer(new MemoryReplica(first).standby().newTransactionManager());
+        var follower =
+                over(new MemoryReplica(first).standby().newTransactionManager())
+                        .cluster(cluster)
+                        .start();
         follower.leader = leader;
         return follower;
     }

@@ -97,6 +97,10 @@ public enum Feature {
     /// The extension `amcheck`, and the grants on its functions.
     AMCHECK(4, "this extension"),
 
+    /// Extensions that are installed from control files, and stored objects that belong to an
+    /// extension.
+    SQL_EXTENSIONS(4, "an extension with objects in SQL"),
+
     /// The extensions `ltree` and `fuzzystrmatch`.
     LTREE(4, "this extension"),
 

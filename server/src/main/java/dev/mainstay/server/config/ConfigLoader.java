@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.mainstay.sql.setting.SettingList;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -167,7 +168,16 @@ public final class ConfigLoader {
                 archive(),
                 cluster(),
                 has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0,
-                text("startup.warm_up").equals("true"));
+                text("startup.warm_up").equals("true"),
+                extensionFolders());
+    }
+
+    private List<Path> extensionFolders() throws BadConfig {
+        var path = has("extensions.path") ? text("extensions.path") : "";
+        return Arrays.stream(path.split(":", -1))
+                .filter(one -> !one.isEmpty())
+                .map(one -> folder.resolve(one).normalize())
+                .toList();
     }
 
     private NodeConfig.Listen listen() throws BadConfig {

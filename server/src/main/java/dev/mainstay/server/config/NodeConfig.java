@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param advertise how other machines reach this node
 /// @param group the group that the data directory must belong to; 0 for any
 /// @param warmsUp whether the node runs transactions of its own for the JVM to compile
+/// @param extensionFolders the absolute folders of control files
 public record NodeConfig(
         String name,
         Path directory,
@@ -32,7 +34,8 @@ public record NodeConfig(
         ArchiveAccess archive,
         PeerSettings cluster,
         long group,
-        boolean warmsUp) {
+        boolean warmsUp,
+        List<Path> extensionFolders) {
 
     /// The unit of `shared_buffers`.
     private static final int PAGE_BYTES = 8192;
@@ -65,8 +68,22 @@ public record NodeConfig(
                         security.isTlsRequired,
                         security.areMembersEncrypted);
         return new NodeConfig(
-                name, directory, file, listen, advertise, raft, retention, limits, storage, http,
-                own, archive, cluster, group, warmsUp);
+                name,
+                directory,
+                file,
+                listen,
+                advertise,
+                raft,
+                retention,
+                limits,
+                storage,
+                http,
+                own,
+                archive,
+                cluster,
+                group,
+                warmsUp,
+                extensionFolders);
     }
 
     /// Returns the values that SHOW has for PostgreSQL's settings of the same meaning.
@@ -86,6 +103,9 @@ public record NodeConfig(
         settings.put("shared_buffers", Long.toString(storage.blockCacheBytes / PAGE_BYTES));
         settings.put("ha.history_retention", Long.toString(retention.history.toSeconds()));
         settings.put("ha.history_retention_bytes", Long.toString(retention.historyBytes >> 20));
+        settings.put(
+                "extension_control_path",
+                String.join(":", extensionFolders.stream().map(Path::toString).toList()));
         return Map.copyOf(settings);
     }
 

@@ -85,7 +85,13 @@ public final class NodeSettings {
                         SettingType.flag(),
                         "true",
                         "Lets a new process use idle processors to compile the code of SQL"
-                                + " transactions before clients need it."));
+                                + " transactions before clients need it."),
+                derived(
+                        "extensions.path",
+                        SettingType.path("folders, separated by colons"),
+                        "none",
+                        "Folders with the control files and scripts of extensions that are written"
+                                + " in SQL, separated by colons."));
     }
 
     private static List<NodeSetting> addresses() {

@@ -55,7 +55,8 @@ final class SchemaDump {
         environment.keySet().removeIf(name -> name.startsWith("PG"));
         environment.put("PGOPTIONS", "-c standard_conforming_strings=on");
         source.address().password().ifPresent(password -> environment.put("PGPASSWORD", password));
-        return split(dump(command)).stream().filter(step -> !Publications.owns(step)).toList();
+        var steps = split(dump(command)).stream().filter(step -> !Publications.owns(step)).toList();
+        return ExtensionSteps.complete(source, steps);
     }
 
     private static String dump(ProcessBuilder command) {

@@ -13,12 +13,14 @@ import java.util.Set;
 record SourceTable(
         long oid, String name, String sql, String columns, boolean isLogged, boolean hasIdentity) {
     /// The start of a query over the relations that belong to the user, as `c` in the schema `n`.
+    /// Of an extension, these are its sequences and the tables that it has marked for dumps.
     static final String FROM_RELATIONS =
             """
             FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
             WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'
-                AND NOT EXISTS (SELECT FROM pg_depend
-                    WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+                AND (relkind = 'S' OR c.oid IN (SELECT unnest(extconfig) FROM pg_extension)
+                    OR NOT EXISTS (SELECT FROM pg_depend
+                        WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))
             """;
 
     /// Whether the table `c` has a replica identity that can be published. Only version 18 and

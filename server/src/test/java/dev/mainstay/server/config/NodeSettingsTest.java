@@ -50,6 +50,7 @@ class NodeSettingsTest {
                 Map.ofEntries(
                         Map.entry("node.name", "other"),
                         Map.entry("node.directory", "/else"),
+                        Map.entry("extensions.path", "one:/two"),
                         Map.entry("startup.warm_up", "false"),
                         Map.entry("node.group", "00000000000000ff"),
                         Map.entry("listen.host", "localhost"),

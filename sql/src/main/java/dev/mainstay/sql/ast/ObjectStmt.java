@@ -235,6 +235,14 @@ public sealed interface ObjectStmt extends Statement {
     record CreateExtensionStmt(String extname, boolean ifNotExists, List<DefElem> options)
             implements ObjectStmt {}
 
+    /// ALTER EXTENSION … UPDATE. `version` is null for the default version.
+    record UpdateExtensionStmt(String extname, @Nullable String version) implements ObjectStmt {}
+
+    /// ALTER EXTENSION … ADD or DROP.
+    record ExtensionMemberStmt(
+            String extname, boolean isAdded, ObjectType objtype, ObjectWithArgs object)
+            implements ObjectStmt {}
+
     /// A table of a publication. `columns` is empty without a column list.
     record PublicationTable(
             RangeVar relation, List<String> columns, @Nullable Expression whereClause) {}

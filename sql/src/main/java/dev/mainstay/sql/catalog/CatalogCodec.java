@@ -83,20 +83,8 @@ public final class CatalogCodec {
                             .flag(!m.canSet());
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
             case TableStatistics statistics -> StatisticsCodec.write(to, statistics);
-            case Extension e ->
-                    to.uses(
-                                    Feature.EXTENSION_OBJECTS,
-                                    e.oid() > BuiltInObjects.STATEMENT_STATISTICS)
-                            .uses(Feature.AMCHECK, e.oid() == RestrictedFunctions.AMCHECK)
-                            .uses(Feature.VECTORS, e.name().equals("vector"))
-                            .uses(Feature.LTREE, e.name().matches("ltree|fuzzystrmatch"))
-                            .number(Extension.toStored(e.oid()))
-                            .text(e.name())
-                            .number(e.namespace())
-                            .number(e.owner())
-                            .text(e.version())
-                            .since(Feature.CTYPE)
-                            .flag(e.isAscii());
+            case Extension extension -> extension.write(to);
+            case ExtensionMembership membership -> membership.write(to);
         }
     }
 
@@ -164,14 +152,8 @@ public final class CatalogCodec {
             case CatalogPrefix.ROLE_SETTINGS ->
                     new RoleSettings(from.number(), from.number(), from.texts());
             case CatalogPrefix.STATISTICS -> StatisticsCodec.read(from, false);
-            case CatalogPrefix.EXTENSION ->
-                    new Extension(
-                            Extension.fromStored(from.number()),
-                            from.text(),
-                            from.number(),
-                            from.number(),
-                            from.text(),
-                            from.flag());
+            case CatalogPrefix.EXTENSION -> Extension.read(from);
+            case CatalogPrefix.EXTENSION_MEMBERSHIP -> ExtensionMembership.read(from);
             default -> throw new IllegalStateException("unknown catalog object " + kind);
         };
     }
@@ -210,7 +192,7 @@ public final class CatalogCodec {
         return to.texts(values);
     }
 
-    private static void grant(CatalogFieldWriter to, Grants.Grant grant) {
+    static void grant(CatalogFieldWriter to, Grants.Grant grant) {
         to.number(grant.grantee())
                 .number(grant.grantor())
                 .uses(Feature.NEWER_PRIVILEGES, AclPrivilege.MAINTAIN.isIn(grant.privileges()))
@@ -218,7 +200,7 @@ public final class CatalogCodec {
                 .text(grant.options());
     }
 
-    private static Grants.Grant grant(CatalogFieldReader from) {
+    static Grants.Grant grant(CatalogFieldReader from) {
         return new Grants.Grant(from.number(), from.number(), from.text(), from.text());
     }
 

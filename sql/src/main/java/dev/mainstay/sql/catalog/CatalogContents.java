@@ -191,7 +191,7 @@ final class CatalogContents {
             case Publication _, PublicationMember _, Subscription _ -> {}
             case UserOperator _, UserCast _ -> {}
 
-            case Collation _, ExtendedStatistics _ -> {}
+            case Collation _, ExtendedStatistics _, ExtensionMembership _ -> {}
             case TableStatistics _, TextSearchObject _, Extension _, PgDatabase _ -> {}
         }
     }

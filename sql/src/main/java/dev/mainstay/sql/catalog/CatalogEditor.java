@@ -270,12 +270,22 @@ public final class CatalogEditor {
         return newest != null && newest.revision() != 0 && transaction.getCommitted(name) == null;
     }
 
+    /// Returns whether a changed object would take a name that is in use.
+    public boolean hasTakenName(CatalogObject changed) {
+        var own = NameKeys.of(current(changed));
+        return NameKeys.of(changed).stream().anyMatch(name -> !own.contains(name) && isTaken(name));
+    }
+
     /// Returns whether a name is in use, after waiting for transactions that are creating it. A
     /// free name stays reserved until this transaction ends.
     ///
     /// @param kind the object's `CatalogPrefix`; indexes share the names of relations
     public boolean isTaken(byte kind, int namespace, String name) {
-        var key = stored(CatalogKeys.name(kind, namespace, name));
+        return isTaken(CatalogKeys.name(kind, namespace, name));
+    }
+
+    private boolean isTaken(Key name) {
+        var key = stored(name);
         transaction.keyLocks().lock(key, RowLockMode.UPDATE, LockWait.BLOCK);
         if (transaction.getNewest(key) != null) {
             return true;

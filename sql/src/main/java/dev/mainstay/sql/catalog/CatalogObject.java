@@ -11,6 +11,7 @@ public sealed interface CatalogObject
                 DefaultGrants,
                 ExtendedStatistics,
                 Extension,
+                ExtensionMembership,
                 Grants,
                 PgDatabase,
                 Publication,

@@ -37,7 +37,12 @@ final class MentionedOids {
                 found.add(routine.oid(), routine.namespace());
                 found.add(routine.references());
             }
-            case Extension extension -> found.add(extension.oid(), extension.namespace());
+            case Extension extension -> {
+                found.add(extension.oid(), extension.namespace());
+                extension.requires().forEach(found::add);
+            }
+            case ExtensionMembership membership ->
+                    found.add(membership.member().object(), membership.extension());
             case UserOperator o ->
                     found.add(
                             o.oid(), o.namespace(), o.left(), o.right(), o.result(), o.function());

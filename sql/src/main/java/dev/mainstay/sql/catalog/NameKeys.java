@@ -51,7 +51,9 @@ final class NameKeys {
                                     CatalogPrefix.TEXT_SEARCH,
                                     s.namespace(),
                                     s.kind().reservedName(s.name())));
-            case TableStatistics _ -> Set.of();
+            case TableStatistics _, ExtensionMembership _ -> Set.of();
+            case Extension e when !e.isBuiltIn() ->
+                    Set.of(CatalogKeys.name(CatalogPrefix.EXTENSION, 0, e.name()));
             case Extension e ->
                     ExtensionMembers.types(e.oid()).stream()
                             .map(t -> CatalogKeys.name(CatalogPrefix.TYPE, e.namespace(), t.name()))

@@ -164,7 +164,7 @@ public final class PastCatalog {
                     publication.with(publication.name(), todaysOwner(publication));
             case Extension e -> e.with(e.namespace(), todaysOwner(e));
             // Without a default, a new kind of object must say here whether it names a role.
-            case Comment _, PublicationMember _, TableStatistics _ -> old;
+            case Comment _, ExtensionMembership _, PublicationMember _, TableStatistics _ -> old;
             case null -> null;
             case Grants _, DefaultGrants _ -> throw new AssertionError(old);
             case CatalogView.Role _,

@@ -76,6 +76,7 @@ public final class DdlStatement {
     public void drop(CatalogObject object) {
         locks.beforeDrop(object);
         editor.drop(object);
+        new ScriptMembers(this).afterDrop(object);
     }
 
     public void put(CatalogObject object) {
@@ -90,6 +91,12 @@ public final class DdlStatement {
         var before = editor.current(object);
         editor.put(object);
         new OwnerGrants(this).follow(before, object);
+        new ScriptMembers(this).afterPut(object, before == null);
+    }
+
+    /// Returns the oid of the extension whose script has this statement, or 0.
+    public int scriptExtension() {
+        return context.env().session().extensionScript().extension();
     }
 
     /// Declares the relation's new storage numbers to the transaction, before anything is written

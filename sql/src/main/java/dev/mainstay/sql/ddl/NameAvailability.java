@@ -26,6 +26,7 @@ public final class NameAvailability {
         if (!ifNotExists) {
             throw ObjectErrors.relationExists(name);
         }
+        new ScriptMembers(ddl).checkSkip(ddl.view().relation(namespace, name));
         ddl.notice(SqlState.DUPLICATE_TABLE, "relation \"" + name + "\" already exists, skipping");
         return true;
     }

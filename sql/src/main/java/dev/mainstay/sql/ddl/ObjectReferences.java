@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.ExtensionMembership;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
@@ -147,6 +148,10 @@ public final class ObjectReferences {
             case UserOperator operator -> role(operator.owner());
             case UserCast _ -> {}
             case Extension extension -> role(extension.owner());
+            case ExtensionMembership membership -> {
+                add(membership.member().catalog(), membership.member().object());
+                add(BuiltInObjects.CLASS_EXTENSION, membership.extension());
+            }
             case Collation collation -> role(collation.owner());
             case ExtendedStatistics statistics -> role(statistics.owner());
             case TextSearchObject search -> role(search.owner());
@@ -248,6 +253,7 @@ public final class ObjectReferences {
                             : catalog.relation(oid);
             case BuiltInObjects.CLASS_TYPE -> ofType(oid);
             case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid);
+            case BuiltInObjects.CLASS_EXTENSION -> catalog.extension(oid);
             case BuiltInObjects.CLASS_OPERATOR -> UserOperator.find(catalog, oid);
             case BuiltInObjects.CLASS_CAST -> UserCast.find(catalog, oid);
             case BuiltInObjects.CLASS_SUBSCRIPTION -> Subscription.find(catalog, oid);

@@ -8,8 +8,8 @@ import dev.mainstay.sql.seed.Seed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The extensions that CREATE EXTENSION can install. Their objects are built in, and become visible
-/// in the extension's schema once it is installed.
+/// The built-in extensions that CREATE EXTENSION can install. Their objects are seeds, and become
+/// visible in the extension's schema once it is installed.
 public final class Extensions {
 
     /// @param oid of the extension, the same in all databases
@@ -64,13 +64,25 @@ public final class Extensions {
     /// Returns the rows of `pg_extension`.
     public static List<Extension> installed(CatalogView catalog) {
         var installed = new CheckedList<>(PREINSTALLED);
-        for (var available : ALL) {
-            var extension = catalog.extension(available.oid());
-            if (extension != null) {
-                installed.add(extension);
-            }
-        }
+        installed.addAll(Extension.all(catalog));
         return installed;
+    }
+
+    /// Returns the installed extension with this name, or null.
+    public static @Nullable Extension find(CatalogView catalog, String name) {
+        return installed(catalog).stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    public static boolean isRelocatable(Extension extension) {
+        return !extension.isPinned() && !PREINSTALLED.contains(extension);
+    }
+
+    /// Returns whether a built-in extension has the name, and so hides a control file of that name.
+    public static boolean isBuiltIn(String name) {
+        return all().stream().anyMatch(one -> one.name().equals(name));
     }
 
     public static @Nullable Available named(String name) {

@@ -56,6 +56,7 @@ final class AlterParser {
             case SUBSCRIPTION -> SubscriptionParser.alter(t);
             case TSCONFIGURATION, TSDICTIONARY -> TextSearchParser.alter(t, kind);
             case TYPE -> TypeParser.alter(t);
+            case EXTENSION -> ExtensionParser.alter(t);
             case DOMAIN -> TypeParser.alterDomain(t);
             default -> named(t, kind, from);
         };

@@ -20,4 +20,5 @@ public record SessionServices(
         CursorPositions cursors,
         StatisticsEditor statistics,
         RetryLog retries,
+        ExtensionScript extensionScript,
         Progress progress) {}

@@ -98,6 +98,8 @@ public final class CommandTag {
             case ObjectStmt.AlterFunctionStmt alter -> "ALTER " + alter.objtype().keywords();
             case ObjectStmt.DoStmt _ -> "DO";
             case ObjectStmt.CreateExtensionStmt _ -> "CREATE EXTENSION";
+            case ObjectStmt.UpdateExtensionStmt _, ObjectStmt.ExtensionMemberStmt _ ->
+                    "ALTER EXTENSION";
             case ObjectStmt.CreateCollationStmt _ -> "CREATE COLLATION";
             case ObjectStmt.RefreshCollationStmt s -> "ALTER " + s.objectType().keywords();
             case TextSearchStmt.Create create -> "CREATE " + create.kind().keywords();

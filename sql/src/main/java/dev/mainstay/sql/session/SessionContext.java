@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.CallStack;
 import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.ExtensionScript;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.session.Engine.StatementContext;
@@ -162,6 +163,7 @@ public final class SessionContext {
                         new SessionCursorPositions(this),
                         new SessionStatisticsEditor(this),
                         attempt,
+                        new ExtensionScript(),
                         progress);
         this.engineServices = node.engine().services(env, databaseOid);
         this.interrupts = new InterruptScope(this);

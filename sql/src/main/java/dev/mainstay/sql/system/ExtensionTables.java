@@ -4,9 +4,14 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembership;
+import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
+import dev.mainstay.sql.extension.ExtensionFiles;
+import dev.mainstay.sql.extension.ExtensionFolders;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +70,12 @@ final class ExtensionTables {
             var acl = AclItems.of(RestrictedFunctions.initialGrants(function), request.catalog());
             initialPrivileges(request, function, BuiltInObjects.CLASS_PROCEDURE, 'e', acl);
         }
+        for (var extension : Extension.all(request.catalog())) {
+            ExtensionMembership.of(request.catalog(), extension.oid()).stream()
+                    .filter(one -> request.wants(1, one.member().object()))
+                    .flatMap(one -> one.initialGrants().stream())
+                    .forEach(acl -> initialPrivileges(request, acl));
+        }
         for (var relation : request.relationsWith(1)) {
             if (CatalogKeys.isBuiltIn(relation.oid())) {
                 initialPrivileges(
@@ -75,6 +86,24 @@ final class ExtensionTables {
                         AclItems.array(AclItems.SYSTEM, relation.owner(), request.catalog()));
             }
         }
+    }
+
+    /// Adds what a script has granted, except to or by roles that were dropped since.
+    private static void initialPrivileges(SystemScan request, Grants acl) {
+        var catalog = request.catalog();
+        var grants =
+                acl.list().stream()
+                        .filter(grant ->
+                                grant.grantee() == 0 || catalog.role(grant.grantee()) != null)
+                        .filter(grant -> catalog.role(grant.grantor()) != null)
+                        .toList();
+        request.add(
+                new SystemRowBuilder(5)
+                        .oid(acl.object())
+                        .oid(acl.catalog())
+                        .int4(acl.column())
+                        .letter('e')
+                        .value(AclItems.array(grants, catalog)));
     }
 
     private static void initialPrivileges(
@@ -95,15 +124,32 @@ final class ExtensionTables {
     }
 
     private static void installed(SystemScan request, Extension extension) {
+        var tables =
+                extension.configTables().stream()
+                        .filter(table -> request.catalog().relation(table.oid()) != null)
+                        .toList();
         request.add(
                 new SystemRowBuilder(8)
                         .oid(extension.oid())
                         .text(extension.name())
                         .oid(extension.owner())
                         .oid(extension.namespace())
-                        .flag(!Extensions.PREINSTALLED.contains(extension))
+                        .flag(Extensions.isRelocatable(extension))
                         .text(extension.version())
-                        .nulls(2));
+                        .value(
+                                tables.isEmpty()
+                                        ? null
+                                        : SystemRowBuilder.array(
+                                                Oids.OID,
+                                                tables,
+                                                table -> Integer.toUnsignedLong(table.oid())))
+                        .value(
+                                tables.isEmpty()
+                                        ? null
+                                        : SystemRowBuilder.array(
+                                                Oids.TEXT,
+                                                tables,
+                                                Extension.ConfigTable::condition)));
     }
 
     private static boolean isInstalled(SystemScan request, Extensions.Available available) {
@@ -120,9 +166,26 @@ final class ExtensionTables {
                             .text(isInstalled(request, extension) ? extension.version() : null)
                             .text(extension.comment()));
         }
+        for (var files : inFolders(request)) {
+            var installed = Extensions.find(request.catalog(), files.name());
+            request.add(
+                    new SystemRowBuilder(4)
+                            .text(files.name())
+                            .text(files.control().defaultVersion())
+                            .text(installed == null ? null : installed.version())
+                            .text(files.control().comment()));
+        }
     }
 
-    /// `pg_available_extension_versions`: each extension has one version.
+    private static List<ExtensionFiles> inFolders(SystemScan request) {
+        var folders = new ExtensionFolders(request.env().engine().cluster());
+        return folders.names().stream()
+                .filter(name -> request.wants(1, name) && !Extensions.isBuiltIn(name))
+                .map(folders::get)
+                .toList();
+    }
+
+    /// `pg_available_extension_versions`: each built-in extension has one version.
     static void versions(SystemScan request) {
         for (var extension : Extensions.all()) {
             request.add(
@@ -136,6 +199,36 @@ final class ExtensionTables {
                             .nulls(2)
                             .text(extension.comment()));
         }
+        for (var files : inFolders(request)) {
+            files.versions().all().forEach(version -> version(request, files, version));
+        }
+    }
+
+    /// Adds a version if it can be installed. Its schema and comment are those of the installation
+    /// script.
+    private static void version(SystemScan request, ExtensionFiles files, String version) {
+        var path = files.versions().installPath(version);
+        if (path == null) {
+            return;
+        }
+        var first = files.control(path.getFirst());
+        var control = files.control(version);
+        var installed = Extensions.find(request.catalog(), files.name());
+        request.add(
+                new SystemRowBuilder(9)
+                        .text(files.name())
+                        .text(version)
+                        .flag(installed != null && installed.version().equals(version))
+                        .flag(control.needsSuperuser())
+                        .flag(control.isTrusted())
+                        .flag(control.isRelocatable())
+                        .text(first.schema())
+                        .value(
+                                control.requires().isEmpty()
+                                        ? null
+                                        : SystemRowBuilder.array(
+                                                Oids.NAME, control.requires(), name -> name))
+                        .text(first.comment()));
     }
 
     /// `pg_proc`: the built-in functions, those of installed extensions, and the user-defined ones.

@@ -11,6 +11,7 @@ import dev.mainstay.sql.catalog.DerivedOids;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.ExtensionMembership;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PublicationMember;
@@ -95,6 +96,11 @@ public final class ObjectDependencies {
             case UserType type -> add(type);
             case Routine routine -> add(routine);
             case Extension extension -> add(extension);
+            case ExtensionMembership membership ->
+                    add(
+                            membership.member(),
+                            extension(membership.extension()),
+                            DependencyType.EXTENSION);
             case UserOperator operator -> {
                 inNamespace(operator.address(), operator.namespace());
                 onSignature(
@@ -155,8 +161,13 @@ public final class ObjectDependencies {
         }
     }
 
+    private static ObjectAddress extension(int oid) {
+        return new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, oid, 0);
+    }
+
     private void add(Extension extension) {
-        var self = new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
+        var self = extension(extension.oid());
+        extension.requires().forEach(oid -> add(self, extension(oid), DependencyType.NORMAL));
         inNamespace(self, extension.namespace());
         for (var member : ExtensionMembers.of(extension.oid())) {
             int element = member.row().has("typelem") ? member.row().oid("typelem") : 0;

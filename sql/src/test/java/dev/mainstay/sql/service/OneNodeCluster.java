@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +17,22 @@ import org.jspecify.annotations.Nullable;
 /// @param followers names of others that are said to be there
 /// @param sessions which answer for each of them
 public record OneNodeCluster(
-        MemoryReplica replica, List<String> followers, Supplier<Sessions> sessions)
+        MemoryReplica replica,
+        List<String> followers,
+        Supplier<Sessions> sessions,
+        Map<String, String> nodeSettings)
         implements Cluster {
 
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
+
+    public OneNodeCluster(
+            MemoryReplica replica, List<String> followers, Supplier<Sessions> sessions) {
+        this(replica, followers, sessions, Map.of());
+    }
+
+    public OneNodeCluster withNodeSettings(Map<String, String> settings) {
+        return new OneNodeCluster(replica, followers, sessions, settings);
+    }
 
     /// For tests that ask nothing of the cluster.
     public OneNodeCluster() {

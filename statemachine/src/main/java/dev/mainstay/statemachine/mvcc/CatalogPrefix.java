@@ -20,6 +20,7 @@ public final class CatalogPrefix {
     public static final byte TEXT_SEARCH = 'h';
     public static final byte EXTENDED_STATISTICS = 'j';
     public static final byte PUBLICATION_MEMBER = 'k';
+    public static final byte EXTENSION_MEMBERSHIP = 'l';
     public static final byte ROLE_MEMBERSHIP = 'm';
     public static final byte SCHEMA = 'n';
     public static final byte PUBLICATION = 'o';

@@ -37,7 +37,11 @@ public final class DropPlan {
 
     private final Set<ObjectAddress> dependents = new LinkedHashSet<>();
 
-    public DropPlan(CatalogView catalog) {
+    /// The extension whose script drops the objects, and may drop its members; 0 for none.
+    private final int scriptExtension;
+
+    public DropPlan(CatalogView catalog, int scriptExtension) {
+        this.scriptExtension = scriptExtension;
         descriptions = new ObjectDescriptions(catalog);
         this.catalog = catalog;
     }
@@ -53,7 +57,8 @@ public final class DropPlan {
         return edges(node).stream()
                 .filter(edge ->
                         (edge.type() == DependencyType.INTERNAL
-                                        || edge.type() == DependencyType.EXTENSION)
+                                        || (edge.type() == DependencyType.EXTENSION
+                                                && edge.on().object() != scriptExtension))
                                 && edge.dependent().equals(node))
                 .findFirst()
                 .orElse(null);

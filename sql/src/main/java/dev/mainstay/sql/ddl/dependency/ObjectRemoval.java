@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
+import dev.mainstay.sql.catalog.ExtensionMembership;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.ObjectAddress;
@@ -26,6 +27,7 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.RowTypeUsers;
 import dev.mainstay.sql.ddl.TableRebuild;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.IdentityKind;
@@ -65,7 +67,7 @@ public final class ObjectRemoval {
         if (targets.isEmpty()) {
             return;
         }
-        var plan = new DropPlan(ddl.view());
+        var plan = new DropPlan(ddl.view(), ddl.scriptExtension());
         var nodes = plan.collect(targets);
         // Lock before refusing, since a lock's owner may yet drop what is in the way.
         new RemovalLocks(ddl, mode).take(targets, plan, nodes);
@@ -204,8 +206,7 @@ public final class ObjectRemoval {
             case BuiltInObjects.CLASS_TYPE -> dropIfPresent(ddl.view().userType(node.object()));
             case BuiltInObjects.CLASS_NAMESPACE ->
                     dropIfPresent(ddl.view().namespace(node.object()));
-            case BuiltInObjects.CLASS_EXTENSION ->
-                    dropIfPresent(ddl.view().extension(node.object()));
+            case BuiltInObjects.CLASS_EXTENSION -> extension(node.object());
             case BuiltInObjects.CLASS_PROCEDURE -> dropIfPresent(ddl.view().routine(node.object()));
             case Collation.CLASS ->
                     dropIfPresent(CollationCatalog.of(ddl.view()).find(node.object()));
@@ -236,6 +237,16 @@ public final class ObjectRemoval {
         if (object != null) {
             ddl.drop(object);
         }
+    }
+
+    private void extension(int oid) {
+        var extension = ddl.view().extension(oid);
+        if (extension != null && oid == ddl.scriptExtension()) {
+            throw SqlErrors.wrongState(
+                    "cannot drop extension \"%s\" because it is being modified"
+                            .formatted(extension.name()));
+        }
+        dropIfPresent(extension);
     }
 
     private void relation(int oid) {
@@ -366,7 +377,7 @@ public final class ObjectRemoval {
         }
     }
 
-    /// Drops the comments and grants of the dropped objects.
+    /// Drops the comments, grants and memberships of the dropped objects.
     private void dropAttachments(List<ObjectAddress> nodes) {
         var gone = Set.copyOf(nodes);
         var attached = new LinkedHashSet<CatalogObject>();
@@ -376,6 +387,7 @@ public final class ObjectRemoval {
                     switch (object) {
                         case Comment c -> new ObjectAddress(c.catalog(), c.object(), c.column());
                         case Grants g -> new ObjectAddress(g.catalog(), g.object(), g.column());
+                        case ExtensionMembership m -> m.member();
                         // Defaults for all schemas have schema 0, which is never dropped.
                         case DefaultGrants d ->
                                 new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, d.namespace(), 0);
@@ -386,7 +398,8 @@ public final class ObjectRemoval {
                     && (gone.contains(about)
                             || gone.contains(
                                     new ObjectAddress(about.catalog(), about.object(), 0)))) {
-                ddl.drop(object);
+                // Dropping an ACL may have changed the object's membership, or found it dropped.
+                dropIfPresent(ddl.editor.current(object));
             }
         }
     }

@@ -14,6 +14,7 @@ import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.ddl.RelationKinds;
 import dev.mainstay.sql.ddl.RoutineNames;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
+import dev.mainstay.sql.ddl.extension.ExtensionDdl;
 import dev.mainstay.sql.ddl.replication.PublicationDdl;
 import dev.mainstay.sql.ddl.replication.SubscriptionDdl;
 import dev.mainstay.sql.ddl.role.LargeObjectDdl;
@@ -24,7 +25,6 @@ import dev.mainstay.sql.ddl.table.PolicyDdl;
 import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
-import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
@@ -98,7 +98,8 @@ final class CommentDdl {
         return true;
     }
 
-    private ObjectAddress find(ObjectType type, ObjectWithArgs object) {
+    /// Finds an object, which the user must own.
+    ObjectAddress find(ObjectType type, ObjectWithArgs object) {
         var names = object.names();
         return switch (type) {
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE ->

@@ -94,7 +94,7 @@ public final class ConcurrentIndexes {
             return 0;
         }
         ddl.lockForSession(table);
-        var plan = new DropPlan(ddl.view());
+        var plan = new DropPlan(ddl.view(), 0);
         var _ = plan.collect(targets);
         plan.report(targets, DropBehavior.RESTRICT, (_, _) -> {});
         var _ = IndexPhases.change(ddl, table, oid, index -> index.withIsValid(false));

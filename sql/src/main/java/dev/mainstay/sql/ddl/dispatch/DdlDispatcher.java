@@ -10,6 +10,8 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
+import dev.mainstay.sql.ddl.extension.ExtensionInstaller;
+import dev.mainstay.sql.ddl.extension.MemberDdl;
 import dev.mainstay.sql.ddl.replication.PublicationDdl;
 import dev.mainstay.sql.ddl.replication.SubscriptionDdl;
 import dev.mainstay.sql.ddl.role.AlterSystem;
@@ -35,7 +37,6 @@ import dev.mainstay.sql.ddl.table.ViewDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.CreateRangeType;
 import dev.mainstay.sql.ddl.type.DomainDdl;
-import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.ddl.type.TypeDdl;
 import dev.mainstay.sql.error.SqlException;
@@ -91,7 +92,15 @@ final class DdlDispatcher {
             case ObjectStmt.CreateDomainStmt domain -> new DomainDdl(ddl).create(domain);
             case ObjectStmt.AlterDomainStmt domain -> new DomainDdl(ddl).alter(domain);
             case ObjectStmt.CreateExtensionStmt extension ->
-                    new ExtensionDdl(ddl).create(extension);
+                    ExtensionInstaller.create(ddl, extension);
+            case ObjectStmt.UpdateExtensionStmt update -> ExtensionInstaller.update(ddl, update);
+            case ObjectStmt.ExtensionMemberStmt member ->
+                    new MemberDdl(ddl)
+                            .run(
+                                    member,
+                                    () ->
+                                            new CommentDdl(ddl)
+                                                    .find(member.objtype(), member.object()));
             case ObjectStmt.AlterDatabaseSetStmt alter ->
                     new RoleDdl(ddl)
                             .set(

@@ -25,6 +25,7 @@ import dev.mainstay.sql.ddl.RelationKinds;
 import dev.mainstay.sql.ddl.SystemColumnNames;
 import dev.mainstay.sql.ddl.database.DatabaseDdl;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
+import dev.mainstay.sql.ddl.extension.ExtensionMove;
 import dev.mainstay.sql.ddl.replication.PublicationDdl;
 import dev.mainstay.sql.ddl.replication.SubscriptionDdl;
 import dev.mainstay.sql.ddl.role.RoleDdl;
@@ -38,7 +39,6 @@ import dev.mainstay.sql.ddl.table.StatisticsDdl;
 import dev.mainstay.sql.ddl.table.TriggerDdl;
 import dev.mainstay.sql.ddl.type.CollationDdl;
 import dev.mainstay.sql.ddl.type.DomainDdl;
-import dev.mainstay.sql.ddl.type.ExtensionDdl;
 import dev.mainstay.sql.ddl.type.TextSearchDdl;
 import dev.mainstay.sql.ddl.type.TypeDdl;
 import dev.mainstay.sql.error.ObjectErrors;
@@ -410,8 +410,12 @@ final class RenameDdl {
 
     void run(AlterObjectSchemaStmt statement) {
         int namespace = ddl.namespace(statement.newschema());
-        ddl.checkCreatable(namespace, "");
         var object = statement.object();
+        if (object != null && statement.objectType() == ObjectType.EXTENSION) {
+            new ExtensionMove(ddl, object.names().getLast(), namespace).run();
+            return;
+        }
+        ddl.checkCreatable(namespace, "");
         var written = object == null ? null : object.type();
         if (written != null) {
             var type = new TypeDdl(ddl).get(written.names());
@@ -439,10 +443,7 @@ final class RenameDdl {
             new TextSearchDdl(ddl).move(statement.objectType(), object.names(), namespace);
             return;
         }
-        if (object != null && statement.objectType() == ObjectType.EXTENSION) {
-            new ExtensionDdl(ddl).move(object.names().getLast(), namespace);
-            return;
-        }
+
         if (object != null && statement.objectType() == ObjectType.OPERATOR) {
             new OperatorDdl(ddl).move(object, namespace);
             return;

@@ -7,6 +7,7 @@ import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.ScriptMembers;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Persistence;
@@ -52,6 +53,7 @@ final class SchemaDdl {
             if (!statement.ifNotExists() && !isPreinstalled) {
                 throw new SqlException(SqlState.DUPLICATE_SCHEMA, message);
             }
+            new ScriptMembers(ddl).checkSkip(known);
             ddl.notice(SqlState.DUPLICATE_SCHEMA, message + ", skipping");
             return;
         }

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ExtensionMembership;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.PgDatabase;
@@ -236,6 +237,8 @@ public final class OwnershipDdl {
                         ddl.put(new Namespace(n.oid(), n.name(), to));
                 case PgDatabase d when d.owner() == from -> ddl.put(d.with(d.name(), to));
                 case Extension e when e.owner() == from -> ddl.put(e.with(e.namespace(), to));
+                case ExtensionMembership m when !m.replacing(from, to).equals(m) ->
+                        ddl.put(m.replacing(from, to));
                 case UserOperator o when o.owner() == from -> ddl.put(o.with(o.namespace(), to));
 
                 case Collation c when c.owner() == from ->

@@ -16,6 +16,7 @@ import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.catalog.RoutineBuilder;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RoutineNames;
+import dev.mainstay.sql.ddl.ScriptMembers;
 import dev.mainstay.sql.ddl.StandardBody;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.index.FunctionIndexes;
@@ -273,6 +274,7 @@ public final class CreateRoutine {
             throw duplicate(draft);
         }
         ddl.permissions().checkOwner(known);
+        new ScriptMembers(ddl).checkReplace(known);
         if (known.kind() != draft.kind()) {
             throw SqlErrors.wrongObjectType("cannot change routine kind")
                     .withDetail(

@@ -19,6 +19,7 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.NameAvailability;
 import dev.mainstay.sql.ddl.QueryReferences;
 import dev.mainstay.sql.ddl.RelationDraft;
+import dev.mainstay.sql.ddl.ScriptMembers;
 import dev.mainstay.sql.ddl.StorageParameters;
 import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.TableRebuild;
@@ -79,6 +80,7 @@ public final class ViewDdl {
         int namespace = ddl.creationNamespace(name);
         var known = ddl.view().relation(namespace, name.relname());
         if (statement.replace() && known != null) {
+            new ScriptMembers(ddl).checkReplace(known);
             replace(known, query, columns, statement);
             return;
         }

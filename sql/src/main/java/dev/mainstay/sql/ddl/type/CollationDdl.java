@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.ddl.ColumnTypes;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.DefinitionOptions;
+import dev.mainstay.sql.ddl.ScriptMembers;
 import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -56,6 +57,7 @@ public final class CollationDdl {
             if (!statement.ifNotExists()) {
                 throw SqlErrors.duplicateObject(message);
             }
+            new ScriptMembers(ddl).checkSkip(CollationCatalog.of(ddl.view()).find(namespace, name));
             ddl.notice(SqlState.DUPLICATE_OBJECT, message + ", skipping");
             return;
         }

@@ -1,8 +1,7 @@
 /// The statements that define types, and how their values are compared and searched.
 ///
 /// - Types: [TypeDdl], [CreateRangeType], [DomainDdl], [DomainValidation].
-/// - Collations, text search objects and extensions: [CollationDdl], [TextSearchDdl],
-///   [ExtensionDdl].
+/// - Collations and text search objects: [CollationDdl], [TextSearchDdl].
 @NullMarked
 package dev.mainstay.sql.ddl.type;
 

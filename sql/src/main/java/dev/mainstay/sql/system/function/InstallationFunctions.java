@@ -4,7 +4,6 @@ import static dev.mainstay.sql.system.function.ResultValues.oid;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
@@ -37,22 +36,12 @@ final class InstallationFunctions {
 
     static void register(Builtins builtins) {
         ViewFunctions.add(builtins, "pg_control_init", (_, _) -> List.of(CONSTANTS));
-        ViewFunctions.add(
-                builtins, "pg_extension_update_paths", (call, a) -> updatePaths(call, a[0]));
+        ExtensionFunctions.register(builtins);
         builtins.rows("pg_tablespace_databases", (call, a) -> databasesIn(call, oid(a[0])))
                 .two("pg_filenode_relation", InstallationFunctions::relationOfFile)
                 // A node logs as PostgreSQL does without its logging collector.
                 .zero("pg_current_logfile", _ -> null)
                 .one("pg_current_logfile_1arg", (_, _) -> null);
-    }
-
-    /// Returns no path, because each extension has one version.
-    private static List<Map<String, @Nullable Object>> updatePaths(
-            CallSite call, @Nullable Object name) {
-        if (ViewFunctions.read(call, "pg_available_extensions", "name", name).isEmpty()) {
-            throw SqlErrors.notSupported("extension \"" + name + "\" is not available");
-        }
-        return List.of();
     }
 
     private static Iterator<@Nullable Object> databasesIn(CallSite call, int tablespace) {

@@ -1,13 +1,12 @@
-package dev.mainstay.sql.ddl.type;
+package dev.mainstay.sql.ddl.extension;
 
-import dev.mainstay.sql.ast.ObjectStmt.CreateExtensionStmt;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.ddl.DdlStatement;
-import dev.mainstay.sql.ddl.dependency.StoredSqlRewrite;
+import dev.mainstay.sql.ddl.type.TypeDdl;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -18,7 +17,7 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE EXTENSION, which makes an extension's built-in objects available, and ALTER EXTENSION.
+/// Finds installed extensions, and installs a built-in one, which makes its seeds visible.
 public final class ExtensionDdl {
 
     private final DdlStatement ddl;
@@ -27,69 +26,50 @@ public final class ExtensionDdl {
         this.ddl = ddl;
     }
 
-    public void create(CreateExtensionStmt statement) {
-        var name = statement.extname();
-        if (find(name) != null) {
-            var message = "extension \"" + name + "\" already exists";
-            if (!statement.ifNotExists()) {
-                throw SqlErrors.duplicateObject(message);
-            }
-            ddl.notice(SqlState.DUPLICATE_OBJECT, message + ", skipping");
-            return;
+    /// Returns false if no extension has the name. Otherwise returns true with `ifNotExists`, or
+    /// throws.
+    boolean exists(String name, boolean ifNotExists) {
+        if (find(name) == null) {
+            return false;
         }
-        var available = Extensions.named(name);
-        if (available == null) {
-            throw SqlErrors.notSupported("extension \"" + name + "\" is not available")
-                    .withHint("pg_available_extensions lists those that are.");
+        var message = "extension \"" + name + "\" already exists";
+        if (!ifNotExists) {
+            throw SqlErrors.duplicateObject(message);
         }
+        ddl.notice(SqlState.DUPLICATE_OBJECT, message + ", skipping");
+        return true;
+    }
+
+    void create(Extensions.Available available, @Nullable String schema, @Nullable String version) {
+        var name = available.name();
         ddl.permissions().checkCreateExtension(name, available.isTrusted());
-        String schema = null;
-        for (var option : statement.options()) {
-            if (option.defname().equals("schema")) {
-                schema = option.text();
-            } else if (option.defname().equals("version")
-                    && !available.version().equals(option.text())) {
-                throw SqlErrors.invalidParameter(
-                        "extension \"%s\" has no installation script nor update path for version \"%s\""
-                                .formatted(name, option.text()));
-            }
+        if (version != null && !version.equals(available.version())) {
+            throw noInstallPath(name, version);
         }
         int namespace = ddl.creationNamespace(schema);
         checkNamesAreFree(available.oid(), namespace);
         boolean isAscii = CollationCatalog.of(ddl.view()).isDefaultAscii();
         ddl.put(
-                new Extension(
-                        available.oid(),
-                        name,
-                        namespace,
-                        ddl.owner(),
-                        available.version(),
-                        isAscii));
+                new Extension(available.oid(), name, namespace, ddl.owner(), available.version())
+                        .withIsAscii(isAscii));
         ddl.put(
                 new Comment(
                         BuiltInObjects.CLASS_EXTENSION, available.oid(), 0, available.comment()));
     }
 
-    /// ALTER EXTENSION … SET SCHEMA.
-    public void move(String name, int namespace) {
-        var old = get(name);
-        ddl.permissions().checkOwner(old);
-        ddl.permissions().checkCreate(namespace);
-        if (old.namespace() == namespace) {
-            return;
-        }
-        if (Extensions.PREINSTALLED.contains(old)) {
-            throw SqlErrors.notSupported("extension \"" + name + "\" does not support SET SCHEMA");
-        }
-        checkNamesAreFree(old.oid(), namespace);
-        var texts = StoredSqlRewrite.ofUsers(ddl, old.oid());
-        ddl.put(old.with(namespace, old.owner()));
-        texts.finish();
+    static SqlException noInstallPath(String name, String version) {
+        return SqlErrors.invalidParameter(
+                "extension \"%s\" has no installation script nor update path for version \"%s\""
+                        .formatted(name, version));
     }
 
-    private void checkNamesAreFree(int extension, int namespace) {
-        ExtensionMembers.types(extension)
-                .forEach(type -> new TypeDdl(ddl).checkFree(namespace, type.name()));
+    /// Checks the names of a built-in extension's objects.
+    void checkNamesAreFree(int extension, int namespace) {
+        // Users cannot create types in `pg_catalog`, so no name is taken there.
+        if (namespace != BuiltInObjects.PG_CATALOG) {
+            ExtensionMembers.types(extension)
+                    .forEach(type -> new TypeDdl(ddl).checkFree(namespace, type.name()));
+        }
         for (var member : ExtensionMembers.of(extension)) {
             if (member.catalog() == BuiltInObjects.CLASS_OPERATOR) {
                 var operator = BuiltInOperators.get(member.oid());
@@ -102,10 +82,19 @@ public final class ExtensionDdl {
                 }
             } else if (member.catalog() == BuiltInObjects.CLASS_PROCEDURE) {
                 var function = BuiltInProcedures.get(member.oid());
-                if (ddl.view().routines(function.name()).stream()
-                        .anyMatch(own ->
-                                own.namespace() == namespace
-                                        && own.inputTypes().equals(function.argumentTypes()))) {
+                boolean isBuiltInToo =
+                        BuiltInProcedures.named(function.name()).stream()
+                                .anyMatch(other ->
+                                        ExtensionMembers.find(other.oid()) == null
+                                                && other.namespace() == namespace
+                                                && other.argumentTypes()
+                                                        .equals(function.argumentTypes()));
+                if (isBuiltInToo
+                        || ddl.view().routines(function.name()).stream()
+                                .anyMatch(own ->
+                                        own.namespace() == namespace
+                                                && own.inputTypes()
+                                                        .equals(function.argumentTypes()))) {
                     throw new SqlException(
                             SqlState.DUPLICATE_FUNCTION,
                             "function \"%s\" already exists with same argument types"
@@ -116,10 +105,7 @@ public final class ExtensionDdl {
     }
 
     public @Nullable Extension find(String name) {
-        return Extensions.installed(ddl.view()).stream()
-                .filter(extension -> extension.name().equals(name))
-                .findFirst()
-                .orElse(null);
+        return Extensions.find(ddl.view(), name);
     }
 
     public Extension get(String name) {

@@ -1,0 +1,117 @@
+package dev.mainstay.sql.extension;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The control files and scripts of one extension.
+public final class ExtensionFiles {
+
+    private static final String SCRIPT = ".sql";
+
+    private final String name;
+    private final ControlFile primary;
+
+    /// The folder of the scripts and of the secondary control files, by their names.
+    private final Map<String, Path> files;
+
+    private final VersionGraph versions = new VersionGraph();
+
+    /// A script, with the parameters of the version that it leads to.
+    public record Script(
+            String extension,
+            String fileName,
+            String text,
+            ControlFile control,
+            boolean isUpdate) {}
+
+    ExtensionFiles(String name, Path controlFile) {
+        this.name = name;
+        primary = parse(controlFile, null);
+        files = ExtensionFolders.list(scriptFolder(controlFile));
+        var prefix = name + "--";
+        for (var file : files.keySet()) {
+            if (file.startsWith(prefix) && file.endsWith(SCRIPT)) {
+                var parts =
+                        file.substring(prefix.length(), file.length() - SCRIPT.length())
+                                .split("--", -1);
+                if (parts.length == 1) {
+                    versions.addInstallScript(parts[0]);
+                } else if (parts.length == 2) {
+                    versions.addUpdateScript(parts[0], parts[1]);
+                }
+            }
+        }
+    }
+
+    /// As in PostgreSQL, a relative `directory` begins above a folder named `extension`.
+    private Path scriptFolder(Path controlFile) {
+        var folder = Objects.requireNonNull(controlFile.getParent());
+        var directory = primary.directory();
+        if (directory == null) {
+            return folder;
+        }
+        return folder.endsWith(ExtensionFolders.SUBFOLDER)
+                ? folder.resolveSibling(directory)
+                : folder.resolve(directory);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public VersionGraph versions() {
+        return versions;
+    }
+
+    public ControlFile control() {
+        return primary;
+    }
+
+    /// Returns the parameters of a version, which may have a secondary control file.
+    public ControlFile control(String version) {
+        var file = files.get(name + "--" + version + ".control");
+        return file == null ? primary : parse(file, primary);
+    }
+
+    /// Reads a script that [#versions] has.
+    ///
+    /// @param from the version that the script updates; null for an installation
+    public Script script(@Nullable String from, String version) {
+        var fileName = name + "--" + (from == null ? "" : from + "--") + version + SCRIPT;
+        var control = control(version);
+        var text = read(Objects.requireNonNull(files.get(fileName)), control.charset());
+        return new Script(name, fileName, text, control, from != null);
+    }
+
+    private static ControlFile parse(Path file, @Nullable ControlFile primary) {
+        return ControlFile.parse(read(file, StandardCharsets.UTF_8), file, primary);
+    }
+
+    private static String read(Path file, Charset charset) {
+        try {
+            var text = Files.readString(file, charset);
+            if (text.indexOf('\0') >= 0) {
+                throw new CharacterCodingException();
+            }
+            return text;
+        } catch (CharacterCodingException _) {
+            throw new SqlException(
+                    SqlState.CHARACTER_NOT_IN_REPERTOIRE,
+                    "invalid byte sequence for encoding \"%s\" in file \"%s\""
+                            .formatted(charset, file));
+        } catch (IOException e) {
+            throw new SqlException(
+                    SqlState.IO_ERROR,
+                    "could not read file \"%s\": %s".formatted(file, e.getClass().getSimpleName()));
+        }
+    }
+}

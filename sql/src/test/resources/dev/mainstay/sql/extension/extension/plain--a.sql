@@ -1,0 +1,1 @@
+create function mine() returns name language sql as 'select ''@extschema@''::name';

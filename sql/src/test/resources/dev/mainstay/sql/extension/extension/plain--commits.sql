@@ -1,0 +1,2 @@
+create table early (n int);
+commit;

@@ -1,0 +1,1 @@
+select pg_extension_config_dump('their_table', '');

@@ -1,0 +1,2 @@
+create table half_done (n int);
+select 1 / 0;
