@@ -180,6 +180,10 @@ CREATE VIEW pg_statio_sys_sequences AS
 SELECT * FROM pg_statio_all_sequences
 WHERE schemaname IN ('pg_catalog', 'information_schema') OR schemaname ~ '^pg_toast';
 
+CREATE VIEW pg_stat_gssapi AS
+SELECT pid, false AS gss_authenticated, NULL::text AS principal, false AS encrypted
+FROM pg_stat_ssl;
+
 CREATE VIEW pg_publication_tables AS
 SELECT p.pubname, n.nspname AS schemaname, c.relname AS tablename,
     (SELECT array_agg(a.attname ORDER BY a.attnum) FROM pg_attribute a

@@ -190,6 +190,16 @@ final class PrivilegeFunctions {
         if (RestrictedFunctions.contains(target.object())) {
             return RolePrivileges.restrictedFunction(target.object(), call.env().catalog());
         }
+        var fixed = AdministrativeFunctions.grants(target.object());
+        if (fixed != null) {
+            return new Target(
+                    BuiltInObjects.CLASS_PROCEDURE,
+                    target.object(),
+                    0,
+                    AclKind.FUNCTION,
+                    BuiltInObjects.SUPERUSER,
+                    fixed);
+        }
         var routine = call.env().catalog().routine(target.object());
         return routine == null ? target : RolePrivileges.routine(routine);
     }
