@@ -3,13 +3,18 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.execute.parallel.ParallelPlanner;
+import dev.mainstay.sql.memory.CheckedText;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.session.Engine.StatementContext;
+import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.setting.Setting;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,15 +63,21 @@ final class ExplainRun {
                         work.env().catalog(),
                         options,
                         null,
-                        step -> ParallelPlanner.plan(step, execution),
-                        new Explain.Summary(settings(), planning, List.of(), 0));
+                        // Whether a step runs in parallel may depend on the parameters.
+                        step -> options.isGeneric() ? null : ParallelPlanner.plan(step, execution),
+                        new Explain.Summary(settings(), planning, List.of(), null, 0));
             }
         }
         start = System.nanoTime();
         try (var execution = executions.get()) {
             var triggers = execution.measure();
+            Explain.Serialization sent = null;
             try (var rows = Executor.open(plan, execution)) {
-                while (rows.next() != null) {}
+                if (options.isSerialized()) {
+                    sent = serialize(rows, prepared.columns());
+                } else {
+                    while (rows.next() != null) {}
+                }
             }
             double running = millisSince(start);
             var times = new ArrayList<Explain.TriggerTime>();
@@ -84,8 +95,39 @@ final class ExplainRun {
                     options,
                     step -> StepMeasurements.of(execution.statistics(step)),
                     step -> Objects.requireNonNull(execution.statistics(step)).gather,
-                    new Explain.Summary(settings(), planning, times, running));
+                    new Explain.Summary(settings(), planning, times, sent, running));
         }
+    }
+
+    /// Converts all rows as for DataRow messages, and counts their bytes.
+    private Explain.Serialization serialize(Rows rows, List<ResultColumn> columns) {
+        var formats = work.env().formats();
+        long bytes = 0;
+        double millis = 0;
+        for (var row = rows.next(); row != null; row = rows.next()) {
+            long start = System.nanoTime();
+            bytes += Short.BYTES + (long) Integer.BYTES * columns.size();
+            for (int i = 0; i < columns.size(); i++) {
+                var codec = columns.get(i).type().codec();
+                var value = row[i] instanceof LargeValue large ? large.value() : row[i];
+                if (value != null) {
+                    bytes +=
+                            options.isBinary()
+                                    ? codec.encode(value).length
+                                    : CheckedText.encode(
+                                                    codec.format(value, formats),
+                                                    StandardCharsets.UTF_8)
+                                            .length;
+                }
+            }
+            millis += millisSince(start);
+        }
+        return new Explain.Serialization(
+                millis, Math.ceilDiv(bytes, 1024), options.isBinary() ? "binary" : "text");
+    }
+
+    boolean isGeneric() {
+        return options.isGeneric();
     }
 
     private static double millisSince(long nanos) {

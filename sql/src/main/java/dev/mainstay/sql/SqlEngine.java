@@ -545,10 +545,13 @@ public final class SqlEngine implements Engine {
             Prepared prepared,
             @Nullable Object[] arguments,
             StatementContext work) {
-        return new ExplainRun(statement, work)
-                .lines(
-                        (PlannedStatement) prepared,
-                        planned -> planner.planToRun(planned, arguments, work),
-                        () -> execution(arguments, work));
+        var run = new ExplainRun(statement, work);
+        return run.lines(
+                (PlannedStatement) prepared,
+                planned ->
+                        run.isGeneric()
+                                ? planner.genericPlan(planned, work)
+                                : planner.planToRun(planned, arguments, work),
+                () -> execution(arguments, work));
     }
 }

@@ -242,10 +242,21 @@ final class StatementPlanner {
         }
     }
 
-    /// Checks the current user's privileges, and chooses between the generic and a custom plan.
+    /// Chooses between the generic and a custom plan.
     private Plan.Statement checkedPlan(
             PlannedStatement described, @Nullable Object[] arguments, StatementContext work) {
         var planned = atItsPoints(described, arguments, work);
+        var generic = genericPlan(planned, work);
+        var query = planned.query();
+        var custom =
+                query != null && planned.usesCustomPlans(work.settings())
+                        ? customPlan(query, arguments, work.env())
+                        : null;
+        return custom == null ? generic : custom;
+    }
+
+    /// Checks the current user's privileges, and returns the plan that suits all arguments.
+    Plan.Statement genericPlan(PlannedStatement planned, StatementContext work) {
         var env = work.env();
         if (!planned.suitsRole(env)) {
             throw SqlErrors.wrongState(
@@ -262,12 +273,7 @@ final class StatementPlanner {
                             ? "a SELECT that locks or writes"
                             : generic.command().name());
         }
-        var query = planned.query();
-        var custom =
-                query != null && planned.usesCustomPlans(work.settings())
-                        ? customPlan(query, arguments, env)
-                        : null;
-        return custom == null ? generic : custom;
+        return generic;
     }
 
     /// Returns null if the generic plan must run.

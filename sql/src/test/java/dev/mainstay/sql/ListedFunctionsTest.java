@@ -6,10 +6,12 @@ import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.seed.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that every function that `pg_proc` lists is implemented, or is named as missing in the
-/// manual, or cannot be called from SQL in PostgreSQL either.
+/// Checks that every function that `pg_proc` lists is implemented and can be called, or is named as
+/// missing in the manual, or cannot be called from SQL in PostgreSQL either.
 class ListedFunctionsTest {
 
     private static final Map<Integer, String> TYPES =
@@ -34,12 +36,30 @@ class ListedFunctionsTest {
     private static final Pattern INTERNAL_TYPES =
             Pattern.compile("internal|(event_)?trigger|.*_handler|pg_ddl_command|gbtreekey.*");
 
-    /// PostgreSQL refuses a call of these from SQL: they read or print a pseudo-type, or belong to
-    /// initdb, pg_upgrade, or the script of an extension.
+    /// PostgreSQL refuses a call of these from SQL: they read or print a pseudo-type or an index's
+    /// key, or belong to initdb, pg_upgrade, or the script of an extension.
     private static final Pattern REFUSED =
             Pattern.compile(
                     "any[a-z]*_(in|out)|shell_(in|out)|binary_upgrade_.*"
+                            + "|gtsvectorin|(gtrgm|ghstore|ltree_gist|brin_.*_summary)_in"
                             + "|pg_stop_making_pinned_objects|pg_extension_config_dump");
+
+    /// The errors 0A000 and XX000 with which PostgreSQL refuses the same arguments.
+    private static final Pattern REFUSALS_OF_POSTGRES =
+            Pattern.compile(
+                    "! 0A000 (cannot accept a value of type|acl\\w+ is no longer"
+                        + " supported|extension .* is not available|identifying an object of class"
+                        + " 0 )|! XX000 (.*expected (\\d-element \\w+|state) array|cache lookup"
+                        + " failed for text search|could not open relation with OID 0|unrecognized"
+                        + " object type abbreviation)");
+
+    /// A missing feature, an internal error, or a call that has not reached its function.
+    private static final Pattern FAULT =
+            Pattern.compile("! (0A000|XX|42725|42883 function \\S+\\.|42809 .*(OVER|WITHIN))");
+
+    /// These functions need other nodes, so the tests of the server call them.
+    private static final Set<String> OF_SEVERAL_NODES =
+            Set.of("replace_member", "promote_member", "remove_member", "cancel", "terminate");
 
     private static final List<Procedure> LISTED =
             Seed.of("pg_proc").rows().stream()
@@ -68,6 +88,51 @@ class ListedFunctionsTest {
                         LISTED.stream()
                                 .anyMatch(
                                         one -> !isImplemented(one) && one.name().matches(pattern)));
+    }
+
+    @Test
+    void everyCall_works_orGivesAnErrorOfSql_orIsNamedAsMissing() throws IOException {
+        var missing = Pattern.compile(String.join("|", namedAsMissing()));
+        var faults = new ArrayList<String>();
+        int answered = 0;
+        try (var server = new MemoryServer();
+                var session = server.connect()) {
+            assertThat(session.ask(SampleCalls.setup())).doesNotContain("! ");
+            for (var function : LISTED) {
+                if (types(function).anyMatch(INTERNAL_TYPES.asMatchPredicate())
+                        || OF_SEVERAL_NODES.contains(function.name())) {
+                    continue;
+                }
+                boolean isMissing =
+                        missing.matcher(function.name()).matches()
+                                || REFUSED.matcher(function.name()).matches()
+                                || types(function).anyMatch(MISSING_TYPES::contains);
+                var answers = new ArrayList<String>();
+                for (var call : SampleCalls.of(function, TYPES)) {
+                    var answer = ask(session, call);
+                    answers.add(answer);
+                    if (FAULT.matcher(answer).find()
+                            && !(isMissing && answer.contains("! 0A000"))
+                            && !REFUSALS_OF_POSTGRES.matcher(answer).find()) {
+                        faults.add(call + ": " + answer);
+                    }
+                }
+                answered += answers.stream().anyMatch(one -> !one.contains("! ")) ? 1 : 0;
+            }
+        }
+
+        assertThat(faults).isEmpty();
+        assertThat(answered).as("functions that accept a sample").isGreaterThan(2_500);
+    }
+
+    /// Turns a failed assertion into an answer, so that one run shows all faults.
+    private static String ask(Server.Connection session, String call) {
+        try {
+            return session.ask(call);
+        } catch (AssertionError e) {
+            session.ask("rollback");
+            return "! XX000 " + e + " " + e.getStackTrace()[0];
+        }
     }
 
     /// Returns the names in the manual's table as regular expressions.

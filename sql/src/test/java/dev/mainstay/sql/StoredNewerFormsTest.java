@@ -36,6 +36,13 @@ class StoredNewerFormsTest {
                         "alter table t add check (to_bin(k) <> '')",
                         "create index on t (to_oct(k))",
                         "create view a as select any_value(k) from t",
+                        "create view c as select regexp_like('a', pattern => 'a')",
+                        "create view e as select array[interval 'infinity']",
+                        "create aggregate last(bytea) (sfunc = bytea_larger, stype = bytea)",
+                        "create operator ~~~ (rightarg = bytea, function = crc32)",
+                        "create cast (bytea as bigint) with function crc32(bytea)",
+                        "insert into t (k, span) values (1, 'infinity')",
+                        "insert into t (k, paths) values (2, array['$.a.integer()'::jsonpath])",
                         "create view b as select now() at local",
                         "create policy own on t using (system_user is null)",
                         "create domain d as uuid default uuidv4()",
@@ -45,7 +52,7 @@ class StoredNewerFormsTest {
                         BODY.formatted(merge + "not matched by source then delete"),
                         BODY.formatted(merge + "matched then delete returning k"));
         replica.setFormat(3);
-        ask("create table t (k int, u uuid)");
+        ask("create table t (k int, u uuid, span interval, paths jsonpath[])");
         assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).startsWith("! 55000"));
         replica.setFormat(4);
         assertThat(definitions).allSatisfy(sql -> assertThat(ask(sql)).doesNotStartWith("!"));
@@ -77,6 +84,10 @@ class StoredNewerFormsTest {
         ask("create view v as select uuidv7(), * from (select 0x10 as system_user)");
         assertThat(ask("table v")).isEqualTo("7|16");
         assertThat(ask("select system_user from v")).isEqualTo("16");
+        assertThat(ask("create table p as select '$.\"a.string()\"'::jsonpath"))
+                .isEqualTo("SELECT 1");
+        ask("create function regexp_like(string text, pattern text) returns int return 8");
+        assertThat(ask("select regexp_like('a', pattern => 'a')")).isEqualTo("8");
         assertThat(ask("select to_bin(2)")).isEqualTo("10");
     }
 }

@@ -123,6 +123,9 @@ public enum Feature {
     /// Values of type `aclitem` refer to a role by a key that a rename does not change.
     ROLE_KEYS(4, "an aclitem that follows its role"),
 
+    /// A row has a value that only PostgreSQL 17 and later know.
+    NEWER_VALUES(4, "an infinite interval or a newer method of jsonpath in a table"),
+
     /// Stored SQL gives the field names of a whole row whose columns need other aliases.
     FIELD_NAMES(4, "field names in a stored query"),
 

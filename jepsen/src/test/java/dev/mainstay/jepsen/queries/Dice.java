@@ -11,10 +11,21 @@ import java.util.function.Supplier;
 final class Dice {
 
     private final Random random;
+    private final boolean hasNewerForms;
     private int serial;
 
     Dice(long seed) {
+        this(seed, false);
+    }
+
+    Dice(long seed, boolean hasNewerForms) {
         random = Random.from(new SplittableRandom(seed));
+        this.hasNewerForms = hasNewerForms;
+    }
+
+    /// Returns whether the choices include the SQL that PostgreSQL 15 lacks.
+    boolean hasNewerForms() {
+        return hasNewerForms;
     }
 
     int below(int bound) {

@@ -17,7 +17,9 @@ import java.util.regex.Pattern;
 final class Grammar {
 
     private static final Pattern CHOICE = Pattern.compile("\\{([^{}]*;[^{}]*)}");
-    private static final Map<String, List<String>> SECTIONS = read();
+    private static final Map<String, List<String>> SECTIONS = read("grammar.txt", "plans.txt");
+    private static final Map<String, List<String>> NEWER_SECTIONS =
+            read("grammar.txt", "plans.txt", "postgres18.txt");
 
     private Grammar() {}
 
@@ -27,7 +29,8 @@ final class Grammar {
 
     /// Picks a line of a section and resolves its choices.
     static String pick(Dice dice, String name) {
-        return resolve(dice, dice.pick(section(name)));
+        var sections = dice.hasNewerForms() ? NEWER_SECTIONS : SECTIONS;
+        return resolve(dice, dice.pick(Objects.requireNonNull(sections.get(name), name)));
     }
 
     /// Picks a line of the form `type: template`.
@@ -48,16 +51,22 @@ final class Grammar {
         return dice.pick(dice.percent(50) ? values.subList(0, Math.min(4, values.size())) : values);
     }
 
-    private static Map<String, List<String>> read() {
+    private static Map<String, List<String>> read(String... files) {
         var sections = new HashMap<String, List<String>>();
         var name = "";
         try {
             var folder = Path.of("src/test/resources/queries");
-            var lines = new ArrayList<>(Files.readAllLines(folder.resolve("grammar.txt")));
-            lines.addAll(Files.readAllLines(folder.resolve("plans.txt")));
+            var lines = new ArrayList<String>();
+            for (var file : files) {
+                lines.addAll(Files.readAllLines(folder.resolve(file)));
+            }
             for (var line : lines) {
                 if (line.startsWith("== ")) {
                     name = line.substring(3);
+                } else if (line.startsWith("drop: ")) {
+                    if (!Objects.requireNonNull(sections.get(name)).remove(line.substring(6))) {
+                        throw new IllegalStateException("no line to " + line);
+                    }
                 } else if (!line.isEmpty() && !line.startsWith("# ")) {
                     var entries = sections.computeIfAbsent(name, _ -> new ArrayList<>());
                     entries.addAll(

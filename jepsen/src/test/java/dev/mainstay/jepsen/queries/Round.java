@@ -31,7 +31,7 @@ final class Round {
         this.servers = servers;
         this.tally = tally;
         this.shrinkTime = shrinkTime;
-        dice = new Dice(seed);
+        dice = new Dice(seed, servers.isPostgres18());
         tables = new Tables(dice, this::command);
     }
 

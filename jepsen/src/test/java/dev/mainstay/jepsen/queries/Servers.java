@@ -46,8 +46,15 @@ final class Servers implements AutoCloseable {
     private static final Pattern GENERATED_COLUMN =
             Pattern.compile("(?s)alter table (\\w+) add .* generated always as .*");
 
+    /// PostgreSQL 15's errors where later versions return an infinite interval.
+    private static final Pattern NO_INFINITE_INTERVAL =
+            Pattern.compile(
+                    "(?i)cannot subtract infinite timestamps|interval out of range"
+                            + "|invalid input syntax for type interval: \"-?infinity\"");
+
     private final SqlClient postgres;
     private final SqlClient mainstay;
+    private final boolean isPostgres18;
     private boolean isInTransaction;
 
     Servers(int postgresPort, String postgresDatabase, int mainstayPort) throws IOException {
@@ -57,6 +64,12 @@ final class Servers implements AutoCloseable {
         mainstay = new SqlClient(mainstayPort, "postgres", routed);
         // A seed must lead to the same plans in every run.
         run(mainstay, Statement.command("alter system set autovacuum = off"));
+        var version = run(postgres, Statement.command("show server_version_num")).rows();
+        isPostgres18 = Integer.parseInt(version.getFirst()) >= 180_000;
+    }
+
+    boolean isPostgres18() {
+        return isPostgres18;
     }
 
     /// Gives both sessions an empty schema and their first settings.
@@ -85,7 +98,8 @@ final class Servers implements AutoCloseable {
         var actual = run(mainstay, statement);
         var verdict = judge(statement, expected, actual);
         if (verdict == Verdict.DIFFERENT
-                && (isFaultOfPostgresPlan(statement, actual)
+                && (isOfOtherVersion(statement, expected, actual)
+                        || isFaultOfPostgresPlan(statement, actual)
                         || isUnusedConstant(statement, expected, actual))) {
             verdict = Verdict.OPEN;
         }
@@ -124,6 +138,25 @@ final class Servers implements AutoCloseable {
                 && run(mainstay, Statement.command("select count(*) from " + added.group(1)))
                         .rows()
                         .equals(List.of("0"));
+    }
+
+    /// Whether the servers differ only as PostgreSQL 15 and 18 differ from each other. The run
+    /// against the other version checks Mainstay's answer.
+    private boolean isOfOtherVersion(Statement statement, Answer expected, Answer actual) {
+        var theirs = expected.error().getOrDefault('M', "");
+        var ours = actual.error().getOrDefault('M', "");
+        if (isPostgres18) {
+            return theirs.equals("null value not allowed for object key")
+                    && ours.equals("field name must not be null");
+        }
+        // PostgreSQL 15 lets the difference of distant timestamps wrap around.
+        if (theirs.isEmpty() && ours.equals("interval out of range")) {
+            return statement.text().contains("'294276-12-30 23:59'::timestamp - ");
+        }
+        boolean isInfinite = actual.rows().toString().contains("infinity");
+        return ours.isEmpty()
+                && (theirs.startsWith("cannot cast jsonb null")
+                        || (isInfinite && NO_INFINITE_INTERVAL.matcher(theirs).matches()));
     }
 
     private static Verdict judge(Statement statement, Answer expected, Answer actual) {

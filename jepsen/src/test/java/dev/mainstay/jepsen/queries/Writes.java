@@ -25,7 +25,9 @@ final class Writes {
 
     String write() {
         if (dice.percent(18)) {
-            return merge();
+            return dice.hasNewerForms() && dice.percent(60)
+                    ? merge() + " returning merge_action(), s.id, " + oldAndNew()
+                    : merge();
         }
         var sql =
                 switch (dice.below(7)) {
@@ -37,6 +39,9 @@ final class Writes {
         if (dice.percent(50)) {
             return sql;
         }
+        if (dice.hasNewerForms() && dice.percent(40)) {
+            return sql + " returning " + oldAndNew();
+        }
         var outputs = dice.times(2, new Expressions(dice, target.columns())::any);
         if (dice.percent(25)) {
             outputs.add(
@@ -47,6 +52,11 @@ final class Writes {
                 ? returning
                 : "with changed as (%s) select *, (select count(*) from %s) from changed"
                         .formatted(returning, table.name);
+    }
+
+    private String oldAndNew() {
+        var scope = Source.concat(table.columnsAs("old"), table.columnsAs("new"));
+        return Query.list(dice.times(3, new Expressions(dice, scope)::any));
     }
 
     /// Returns the first of 10,000 ids that no row has.
@@ -225,6 +235,16 @@ final class Writes {
                                         new Expressions(dice, source.columns()).predicate(0),
                                                 Tables.names(table.columnsAndId()),
                                         values(table.columns, source.columns()), freshIds())));
+        if (dice.hasNewerForms() && dice.percent(40)) {
+            clauses.add(
+                    Marks.optional(
+                            " when not matched by source and %s then %s"
+                                    .formatted(
+                                            new Expressions(dice, target.columns()).predicate(1),
+                                            dice.percent(30)
+                                                    ? "delete"
+                                                    : "update" + assignments(target.columns()))));
+        }
         table.rows += 2;
         var on = dice.percent(30) ? Marks.optional(" and " + matched.predicate(0)) : "";
         return "merge into %s x using %s on x.id = s.id%s%s"

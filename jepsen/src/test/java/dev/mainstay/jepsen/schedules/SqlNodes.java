@@ -16,6 +16,11 @@ final class SqlNodes implements AutoCloseable {
 
     private static final String OPTIONS = "-c search_path=main -c deadlock_timeout=2ms";
     private static final String SCHEMAS = "('main', 'extra', 'moved', 'fresh')";
+
+    /// The generated name of the part of a foreign key that refers to one partition, as PostgreSQL
+    /// 15 and 18 choose it.
+    private static final String KEY_FOR_PARTITION = "note_(k_part_fkey\\d*|part_\\d+)\\b";
+
     private static final String RELATIONS =
             " pg_class c join pg_namespace n on n.oid = c.relnamespace and nspname in " + SCHEMAS;
     private static final String IN_SCHEMAS = " join pg_namespace n on nspname in " + SCHEMAS;
@@ -30,7 +35,9 @@ final class SqlNodes implements AutoCloseable {
                             + " attisdropped and relkind not in ('i', 'I')",
                     "select 'constraint', relname, conname, contype, convalidated from"
                             + RELATIONS
-                            + " join pg_constraint on conrelid = c.oid",
+                            + " join pg_constraint on conrelid = c.oid"
+                            // Only PostgreSQL 18 has rows for NOT NULL; `attnotnull` shows it.
+                            + " where contype <> 'n'",
                     "select 'index', relname, indisvalid from"
                             + RELATIONS
                             + " join pg_index on indexrelid = c.oid",
@@ -122,6 +129,7 @@ final class SqlNodes implements AutoCloseable {
             var outcome = session.run(query);
             facts.addAll(outcome.isError() ? List.of(outcome.status()) : outcome.rows());
         }
+        facts.replaceAll(fact -> fact.replaceFirst(KEY_FOR_PARTITION, "note_part"));
         var tables = "select nspname || '.' || relname from" + RELATIONS + " where relkind = 'r'";
         for (var table : session.rows(tables)) {
             var outcome = session.run("select * from " + table);

@@ -146,7 +146,8 @@ final class FunctionLookup {
         analysis.reportSchema(schema);
         var found = new ArrayList<OverloadCandidate>();
         for (var procedure : ProcedureCatalog.named(analysis.catalog, qualified.name())) {
-            if (procedure.isNewer() && !withNewer) {
+            if (!withNewer
+                    && (procedure.isNewer() || (!names.isEmpty() && procedure.hasNewerNames()))) {
                 continue;
             }
             int home = procedure.namespace();

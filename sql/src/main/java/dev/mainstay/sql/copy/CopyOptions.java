@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param defaultText the text that stands for a column's default; null for none
 /// @param tolerance null if the first bad value ends the COPY
 /// @param quote,escape only for CSV
-/// @param forceQuote column names; null for none, empty for all
+/// @param forceQuote,forceNotNull,forceNull column names; null for none, empty for all
 public record CopyOptions(
         Format format,
         Header header,
@@ -29,8 +29,8 @@ public record CopyOptions(
         char quote,
         char escape,
         @Nullable List<String> forceQuote,
-        List<String> forceNotNull,
-        List<String> forceNull,
+        @Nullable List<String> forceNotNull,
+        @Nullable List<String> forceNull,
         Charset charset) {
 
     public enum Format {
@@ -58,6 +58,11 @@ public record CopyOptions(
     /// Parses and validates the options as PostgreSQL does. `client` is the default encoding.
     public static CopyOptions of(List<DefElem> options, boolean isFrom, Charset client) {
         return new OptionReader(options, isFrom).read(client);
+    }
+
+    /// Returns whether one of the FORCE options applies to a column.
+    static boolean includes(@Nullable List<String> forced, String column) {
+        return forced != null && (forced.isEmpty() || forced.contains(column));
     }
 
     public boolean isCsv() {
@@ -126,8 +131,8 @@ public record CopyOptions(
                             letter("quote", isCsv, '"'),
                             letter("escape", isCsv, letter("quote", isCsv, '"')),
                             names("force_quote"),
-                            list("force_not_null"),
-                            list("force_null"),
+                            names("force_not_null"),
+                            names("force_null"),
                             charset(client));
             if (format != Format.BINARY) {
                 check(options);
@@ -339,11 +344,6 @@ public record CopyOptions(
             return text == null ? otherwise : text;
         }
 
-        private List<String> list(String name) {
-            var names = names(name);
-            return names == null ? List.of() : names;
-        }
-
         private @Nullable List<String> names(String name) {
             var option = byName.get(name);
             if (option == null) {
@@ -351,7 +351,7 @@ public record CopyOptions(
             }
             return switch (option.arg()) {
                 case DefElem.Names(var names) -> names;
-                case DefElem.Star _ when name.equals("force_quote") -> List.of();
+                case DefElem.Star _ -> List.of();
                 case null, default ->
                         throw SqlErrors.invalidParameter(
                                         "argument to option \""

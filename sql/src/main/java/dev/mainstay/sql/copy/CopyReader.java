@@ -171,10 +171,10 @@ public final class CopyReader implements Rows {
     private @Nullable Object read(CopyColumn reading, @Nullable String field) {
         var text = field;
         if (options.isCsv()) {
-            if (text == null && options.forceNotNull().contains(reading.name())) {
+            if (text == null && CopyOptions.includes(options.forceNotNull(), reading.name())) {
                 text = options.nullText();
             } else if (options.nullText().equals(text)
-                    && options.forceNull().contains(reading.name())) {
+                    && CopyOptions.includes(options.forceNull(), reading.name())) {
                 text = null;
             }
         }

@@ -159,7 +159,12 @@ public final class DdlStatement {
     /// Returns a deparser for the SQL that this statement stores.
     public Deparser deparser() {
         return Deparser.forStorage(view(), allows(Feature.FIELD_NAMES))
-                .checkingNewerSql(() -> context.transactions().store().require(Feature.NEWER_SQL));
+                .checkingNewerSql(this::requireNewerSql);
+    }
+
+    /// Throws 55000 while a member cannot read definitions with SQL that PostgreSQL 15 lacks.
+    public void requireNewerSql() {
+        context.transactions().store().require(Feature.NEWER_SQL);
     }
 
     /// Returns a deparser for stored SQL that was analyzed in the catalog `before` a rename.

@@ -30,6 +30,9 @@ final class CallText {
         if (notation == null) {
             arguments(out, arguments, call.isVariadic());
         } else {
+            if (!notation.named().isEmpty() && procedure.hasNewerNames()) {
+                out.requireNewerSql();
+            }
             writtenArguments(out, call, notation, procedure.inputNames());
         }
         out.add(")");

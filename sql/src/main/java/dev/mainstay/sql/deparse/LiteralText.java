@@ -1,11 +1,11 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.NewerValue;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
-import java.util.regex.Pattern;
 
 /// Writes constants.
 final class LiteralText {
@@ -18,10 +18,6 @@ final class LiteralText {
         ALWAYS
     }
 
-    /// The methods of jsonpath that PostgreSQL 15 lacks.
-    private static final Pattern NEWER_METHODS =
-            Pattern.compile("\\.(bigint|boolean|date|decimal|integer|number|string|time\\w*)\\(");
-
     private LiteralText() {}
 
     static void write(SqlWriter out, Expr.Const constant, Label label) {
@@ -32,7 +28,7 @@ final class LiteralText {
         } else {
             var text = text(out, constant.type(), value);
             isPlain = isPlain(constant, text);
-            if (constant.type() == Oids.JSONPATH && NEWER_METHODS.matcher(text).find()) {
+            if (NewerValue.isIn(value)) {
                 out.requireNewerSql();
             }
             if (constant.type() == Oids.BOOL) {

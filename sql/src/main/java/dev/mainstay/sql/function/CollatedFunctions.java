@@ -151,12 +151,19 @@ public final class CollatedFunctions {
         return new PgArray(element, array.lengths(), array.lowerBounds(), array.elements());
     }
 
-    /// Adds the searches for parts of a text, which PostgreSQL 15 refuses under a nondeterministic
-    /// collation.
+    /// Adds the searches for parts of a text. Most refuse a nondeterministic collation.
     private static void addSearches() {
-        refuse("textlike textnlike namelike namenlike", "LIKE");
+        two(
+                "textlike namelike",
+                EQUALITY,
+                (call, a, b) -> search(call, a).isLike(StrictArguments.text(b)));
+        two(
+                "textnlike namenlike",
+                EQUALITY,
+                (call, a, b) -> !search(call, a).isLike(StrictArguments.text(b)));
+        two("textpos", EQUALITY, (call, a, b) -> search(call, a).position(StrictArguments.text(b)));
         refuse(
-                "textpos replace_text split_part text_starts_with text_to_array text_to_array_null"
+                "replace_text split_part text_starts_with text_to_array text_to_array_null"
                         + " text_to_table text_to_table_null",
                 "substring searches");
         for (var function : BuiltInProcedures.all()) {
@@ -166,6 +173,11 @@ public final class CollatedFunctions {
                 CTYPE.add(source);
             }
         }
+    }
+
+    private static CollatedSearch search(CallSite call, @Nullable Object text) {
+        call.collator().checkDeterminate("string comparison");
+        return new CollatedSearch(call.collator(), StrictArguments.text(text));
     }
 
     private static void refuse(String sources, String what) {

@@ -28,6 +28,8 @@ public final class NameFunctions {
                 .one("oidvectortypes", (call, a) -> types(call, array(a)))
                 .one("text_regclass", (call, a) -> read(call, Oids.REGCLASS, text(a)))
                 .two("parse_ident", (_, a, b) -> new IdentifierSplitter(text(a), bool(b)).read());
+        builtins.one("to_regtypemod", (call, a) -> typmod(call, text(a)))
+                .one("pg_basetype", (call, a) -> baseType(call, int8(a)));
         find(builtins, "to_regclass", Oids.REGCLASS);
         find(builtins, "to_regtype", Oids.REGTYPE);
         find(builtins, "to_regproc", Oids.REGPROC);
@@ -63,6 +65,19 @@ public final class NameFunctions {
         return env.catalog().type((int) oid) == null
                 ? "???"
                 : env.formats().names().name(Oids.REGTYPE, oid) + modifier;
+    }
+
+    private static @Nullable Integer typmod(CallSite call, String name) {
+        return find(call, Oids.REGTYPE, name) == null
+                ? null
+                : call.env().formats().names().typmod(name);
+    }
+
+    private static @Nullable Long baseType(CallSite call, long oid) {
+        var catalog = call.env().catalog();
+        return catalog.type((int) oid) == null
+                ? null
+                : Integer.toUnsignedLong(catalog.baseOid((int) oid));
     }
 
     private static String types(CallSite call, PgArray oids) {

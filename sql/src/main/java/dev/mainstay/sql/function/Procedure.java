@@ -51,6 +51,12 @@ public record Procedure(
         return BuiltInProcedures.isNewer(oid);
     }
 
+    /// Returns true for a built-in function whose parameters have no names in PostgreSQL 15. A call
+    /// with named arguments then counts as one of a [newer][#isNewer] function.
+    public boolean hasNewerNames() {
+        return name.startsWith("regexp_") && BuiltInProcedures.of(oid) != null;
+    }
+
     /// Returns the names of the parameters that a call passes; none if no parameter has a name.
     public List<String> inputNames() {
         if (modes.isEmpty() || names.isEmpty()) {

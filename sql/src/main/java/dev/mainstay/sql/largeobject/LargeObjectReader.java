@@ -122,7 +122,7 @@ public final class LargeObjectReader {
                 });
     }
 
-    private @Nullable LargeObject find(int oid) {
+    public @Nullable LargeObject find(int oid) {
         var found = objects(oid).iterator();
         return found.hasNext() ? found.next() : null;
     }

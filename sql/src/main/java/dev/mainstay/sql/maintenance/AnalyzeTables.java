@@ -16,6 +16,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.ObjectErrors;
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -55,6 +56,22 @@ public final class AnalyzeTables {
 
     private static final List<String> OFF = List.of("off", "false", "0");
 
+    private static final Set<String> SHARED_OPTIONS =
+            Set.of("verbose", "skip_locked", "buffer_usage_limit");
+    private static final Set<String> VACUUM_OPTIONS =
+            Set.of(
+                    "analyze",
+                    "freeze",
+                    "full",
+                    "disable_page_skipping",
+                    "index_cleanup",
+                    "process_main",
+                    "process_toast",
+                    "truncate",
+                    "parallel",
+                    "skip_database_stats",
+                    "only_database_stats");
+
     /// A larger table is sampled instead of scanned, and its number of rows is an estimate.
     private static final long SCANNED_BYTES_MAX = 32 << 20;
 
@@ -81,6 +98,25 @@ public final class AnalyzeTables {
                 .anyMatch(option ->
                         option.defname().equals(name)
                                 && !OFF.contains(String.valueOf(option.text())));
+    }
+
+    private static void checkOptions(VacuumStmt statement) {
+        for (var option : statement.options()) {
+            var name = option.defname();
+            if (!SHARED_OPTIONS.contains(name)
+                    && !(statement.isVacuumcmd() && VACUUM_OPTIONS.contains(name))) {
+                throw SqlErrors.syntax(
+                                "unrecognized %s option \"%s\""
+                                        .formatted(
+                                                statement.isVacuumcmd() ? "VACUUM" : "ANALYZE",
+                                                name))
+                        .at(option.location() + 1);
+            }
+        }
+        if (isOn(statement, "only_database_stats") && !statement.rels().isEmpty()) {
+            throw SqlErrors.notSupported(
+                    "ONLY_DATABASE_STATS cannot be specified with a list of tables");
+        }
     }
 
     /// Locks the tables, and removes from the list those that SKIP_LOCKED skips.
@@ -114,7 +150,8 @@ public final class AnalyzeTables {
         boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
         var tables = new ArrayList<Relation>();
-        if (statement.rels().isEmpty()) {
+        checkOptions(statement);
+        if (statement.rels().isEmpty() && !isOn(statement, "only_database_stats")) {
             for (var relation : work.env().catalog().relations()) {
                 if (isStored(relation) && isOwn(relation, what)) {
                     tables.add(relation);
@@ -134,7 +171,10 @@ public final class AnalyzeTables {
                 continue;
             }
             if (relation.isPartitioned()) {
-                tables.addAll(InheritanceTree.leaves(work.env().catalog(), relation));
+                // A partitioned table has no statistics of its own, so ONLY leaves nothing to do.
+                if (named.relation().inh()) {
+                    tables.addAll(InheritanceTree.leaves(work.env().catalog(), relation));
+                }
             } else if (isStored(relation)) {
                 tables.add(relation);
             } else {

@@ -150,7 +150,7 @@ final class AlterActionParser {
             var location = t.location();
             var number = TypeNameParser.integer(t);
             t.expect(SET, STATISTICS);
-            var value = DefinitionParser.signedInteger(t);
+            var value = statisticsTarget(t);
             if (number < 1 || number > Short.MAX_VALUE) {
                 throw SqlErrors.invalidParameter("column number must be in range from 1 to 32767")
                         .at(location + 1);
@@ -219,7 +219,7 @@ final class AlterActionParser {
             }
             case STATISTICS -> {
                 t.skip(2);
-                yield new SetStatistics(name, 0, DefinitionParser.signedInteger(t));
+                yield new SetStatistics(name, 0, statisticsTarget(t));
             }
             case STORAGE -> {
                 t.skip(2);
@@ -299,7 +299,7 @@ final class AlterActionParser {
             case ACCESS -> {
                 t.skip();
                 t.expect(METHOD);
-                yield new SetAccessMethod(NameParser.column(t));
+                yield new SetAccessMethod(t.accept(DEFAULT) ? "heap" : NameParser.column(t));
             }
             default -> {
                 t.expect(WITHOUT);
@@ -378,5 +378,9 @@ final class AlterActionParser {
                 new ColumnDef(
                         name, type, null, null, null, collation, List.of(), List.of(), location);
         return new AlterColumnType(name, column, NameParser.behavior(t));
+    }
+
+    private static int statisticsTarget(Tokens t) {
+        return t.accept(DEFAULT) ? -1 : DefinitionParser.signedInteger(t);
     }
 }

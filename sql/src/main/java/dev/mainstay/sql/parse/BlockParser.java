@@ -146,6 +146,11 @@ final class BlockParser {
         if (isRow) {
             t.skip();
             text.expectWord("rowtype");
+            var bounds = bounds();
+            if (type != null && !bounds.isEmpty()) {
+                type = new TypeName(type.names(), false, false, List.of(), bounds, type.location());
+                isRow = false;
+            }
         } else if (type == null) {
             t.rewind(from);
             type = TypeNameParser.ofFunction(t);
@@ -178,10 +183,12 @@ final class BlockParser {
     }
 
     private List<Integer> bounds() {
-        if (!t.accept(LBRACKET)) {
-            return List.of();
+        boolean isArray = t.accept(ARRAY);
+        while (t.accept(LBRACKET)) {
+            t.accept(ICONST);
+            t.expect(RBRACKET);
+            isArray = true;
         }
-        t.expect(RBRACKET);
-        return List.of(-1);
+        return isArray ? List.of(-1) : List.of();
     }
 }

@@ -100,16 +100,19 @@ final class CopyParser {
             case FORCE -> {
                 t.skip();
                 if (t.accept(QUOTE)) {
-                    var columns =
-                            t.accept(STAR) ? new Star() : new DefElem.Names(NameParser.list(t));
-                    yield new DefElem(null, "force_quote", columns, location);
+                    yield forced("force_quote", t, location);
                 }
                 var name = t.accept(NOT) ? "force_not_null" : "force_null";
                 t.expect(NULL);
-                yield new DefElem(null, name, new DefElem.Names(NameParser.list(t)), location);
+                yield forced(name, t, location);
             }
             default -> null;
         };
+    }
+
+    private static DefElem forced(String name, Tokens t, int location) {
+        var columns = t.accept(STAR) ? new Star() : new DefElem.Names(NameParser.list(t));
+        return new DefElem(null, name, columns, location);
     }
 
     private static void generic(Tokens t, List<DefElem> options) {

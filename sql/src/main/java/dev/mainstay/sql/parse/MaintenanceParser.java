@@ -98,9 +98,9 @@ final class MaintenanceParser {
             options = words(t, VERBOSE);
         }
         var tables = new ArrayList<VacuumRelation>();
-        if (t.peek().isColumnName()) {
+        if (t.peek().isColumnName() || t.is(ONLY)) {
             do {
-                var table = NameParser.relation(t);
+                var table = FromParser.relation(t);
                 tables.add(new VacuumRelation(table, NameParser.optionalColumns(t)));
             } while (t.accept(COMMA));
         }
@@ -125,9 +125,11 @@ final class MaintenanceParser {
             options.add(DefinitionParser.option("concurrently", (Constant) null, location));
         }
         var isRelation = kind == ReindexObjectType.INDEX || kind == ReindexObjectType.TABLE;
-        return isRelation
-                ? new ReindexStmt(kind, NameParser.relation(t), null, options)
-                : new ReindexStmt(kind, null, NameParser.column(t), options);
+        if (isRelation) {
+            return new ReindexStmt(kind, NameParser.relation(t), null, options);
+        }
+        var isNamed = kind == ReindexObjectType.SCHEMA || t.peek().isColumnName();
+        return new ReindexStmt(kind, null, isNamed ? NameParser.column(t) : null, options);
     }
 
     static ClusterStmt cluster(Tokens t) {

@@ -8,6 +8,7 @@ import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.SqlJsonCalls;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,10 @@ record IndexExpressions(
     }
 
     static Expr simplified(PlanContext context, Expr node) {
-        var canonical = CanonicalExpressions.at(0, node);
+        // What another session has stored need not be this session's value. No expression of a
+        // query has a negative location, so none equals such a node.
+        var canonical =
+                CanonicalExpressions.at(SqlJsonCalls.dependsOnSettings(node) ? -1 : 0, node);
         try {
             return Simplifier.simplify(context, canonical);
         } catch (SqlException e) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.CollatedOperators;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.IndexCondition.PatternSyntax;
 import dev.mainstay.sql.query.Expr;
@@ -58,7 +59,8 @@ public final class LikePrefix {
             return null;
         }
         var operator = BuiltInOperators.get(call.operator());
-        if (!operator.isCore()) {
+        // Under a nondeterministic collation, a match need not begin with the prefix's characters.
+        if (!operator.isCore() || !CollatedOperators.isDeterministic(call.operator())) {
             return null;
         }
         if (operator.name().equals("~~") && operator.right() == Oids.BYTEA) {

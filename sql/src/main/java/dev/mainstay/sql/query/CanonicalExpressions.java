@@ -1,27 +1,27 @@
 package dev.mainstay.sql.query;
 
 /// Removes from expressions what only records how they were written: the location in the statement,
-/// and whether a cast was explicit. Expressions that compute the same value are then `equals`.
+/// whether a cast was explicit, and SQL syntax such as `EXTRACT(… FROM …)`. Expressions that
+/// compute the same value are then `equals`.
 public final class CanonicalExpressions {
 
     private CanonicalExpressions() {}
 
-    /// Returns the top node in canonical form, at `location`. Its children stay as they are, and a
-    /// call in SQL syntax, such as `EXTRACT(… FROM …)`, keeps that form.
+    /// Returns the top node in canonical form, at `location`. Its children stay as they are.
     public static Expr at(int location, Expr expression) {
-        if (expression.location() == location && !hasCastForm(expression)) {
+        if (expression.location() == location && !hasOwnForm(expression)) {
             return expression;
         }
-        return copy(expression, location, true);
+        return copy(expression, location);
     }
 
     /// Returns the whole tree in canonical form, without locations and with every call in plain
     /// syntax. Subqueries stay as they are.
     public static Expr strip(Expr expression) {
-        return copy(ExprTree.map(expression, CanonicalExpressions::strip), 0, false);
+        return copy(ExprTree.map(expression, CanonicalExpressions::strip), 0);
     }
 
-    private static Expr copy(Expr expression, int location, boolean keepsSqlSyntax) {
+    private static Expr copy(Expr expression, int location) {
         return switch (expression) {
             case Expr.Const e -> new Expr.Const(e.type(), e.typmod(), e.value(), location);
             case Expr.Var e -> e.withLocation(location);
@@ -36,7 +36,7 @@ public final class CanonicalExpressions {
                             e.returnsSet(),
                             e.isVariadic(),
                             e.isVolatile(),
-                            keepsSqlSyntax && !isCast(e) ? e.form() : Expr.Form.CALL,
+                            Expr.Form.CALL,
                             e.arguments(),
                             null,
                             location);
@@ -92,19 +92,15 @@ public final class CanonicalExpressions {
         };
     }
 
-    /// Returns true for a cast whose `form` is not the canonical one.
-    private static boolean hasCastForm(Expr expression) {
+    /// Returns true for a cast or a call whose `form` is not the canonical one.
+    private static boolean hasOwnForm(Expr expression) {
         return switch (expression) {
-            case Expr.FunctionCall e -> isCast(e);
+            case Expr.FunctionCall e -> e.form() != Expr.Form.CALL;
             case Expr.Relabel e -> e.form() != Expr.Form.IMPLICIT_CAST;
             case Expr.CoerceViaText e -> e.form() != Expr.Form.IMPLICIT_CAST;
             case Expr.CoerceArray e -> e.form() != Expr.Form.IMPLICIT_CAST;
             case Expr.CoerceToDomain e -> e.form() != Expr.Form.IMPLICIT_CAST;
             default -> false;
         };
-    }
-
-    private static boolean isCast(Expr.FunctionCall call) {
-        return call.form() == Expr.Form.EXPLICIT_CAST || call.form() == Expr.Form.IMPLICIT_CAST;
     }
 }

@@ -3,11 +3,29 @@ package dev.mainstay.sql.query;
 import dev.mainstay.sql.kind.JsonOptions;
 import dev.mainstay.sql.kind.JsonOptions.Flag;
 import dev.mainstay.sql.kind.SqlJsonForm;
+import dev.mainstay.sql.type.Oids;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Recognizes the calls that stand for the forms of SQL/JSON.
 public final class SqlJsonCalls {
+
+    private static final Set<Integer> FIXED_TEXT =
+            Set.of(
+                    Oids.BOOL,
+                    Oids.INT2,
+                    Oids.INT4,
+                    Oids.INT8,
+                    Oids.NUMERIC,
+                    Oids.TEXT,
+                    Oids.VARCHAR,
+                    Oids.BPCHAR,
+                    Oids.UNKNOWN,
+                    Oids.UUID,
+                    Oids.JSON,
+                    Oids.JSONB,
+                    Oids.JSONPATH);
 
     private SqlJsonCalls() {}
 
@@ -23,6 +41,23 @@ public final class SqlJsonCalls {
     public static boolean isImmutable(Expr expression) {
         return form(expression) != null
                 && options((Expr.FunctionCall) expression).has(Flag.IMMUTABLE);
+    }
+
+    /// Returns true for a form that reads or writes a type whose text may depend on a setting, as
+    /// `JSON_VALUE(… RETURNING timestamptz)` does. PostgreSQL lets an index store such a value.
+    public static boolean dependsOnSettings(Expr expression) {
+        if (form(expression) == null) {
+            return false;
+        }
+        int result = expression.type();
+        boolean isFloat = result == Oids.FLOAT4 || result == Oids.FLOAT8;
+        return !(isFloat || FIXED_TEXT.contains(result))
+                || ((Expr.FunctionCall) expression)
+                        .arguments().stream()
+                                .anyMatch(argument ->
+                                        !(argument instanceof Expr.Const known
+                                                        && known.value() == null)
+                                                && !FIXED_TEXT.contains(argument.type()));
     }
 
     static JsonOptions options(Expr.FunctionCall call) {

@@ -11,6 +11,7 @@ import java.util.List;
 /// @param slots the number of variables in all blocks
 /// @param expressions the number of expressions
 record CompiledRoutine(
+        int oid,
         String name,
         RoutineStep body,
         VariableSlot found,

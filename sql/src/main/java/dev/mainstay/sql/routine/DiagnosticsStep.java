@@ -38,6 +38,8 @@ final class DiagnosticsStep extends RoutineStep {
             var name = item.name.toLowerCase(Locale.ROOT);
             if (name.equals("row_count")) {
                 item.target.set(frame, frame.rowCount, Oids.INT8);
+            } else if (name.equals("pg_routine_oid")) {
+                item.target.set(frame, Integer.toUnsignedLong(frame.code.oid()), Oids.OID);
             } else if (name.equals("pg_context")) {
                 item.target.set(frame, frame.host.calls().context(), Oids.TEXT);
             } else if (frame.handled != null) {
@@ -65,7 +67,8 @@ final class DiagnosticsStep extends RoutineStep {
                             true;
                     default -> false;
                 }
-                : name.equalsIgnoreCase("row_count") || name.equalsIgnoreCase("pg_context");
+                : List.of("row_count", "pg_context", "pg_routine_oid")
+                        .contains(name.toLowerCase(Locale.ROOT));
     }
 
     private static @Nullable String stacked(String name, SqlException error) {

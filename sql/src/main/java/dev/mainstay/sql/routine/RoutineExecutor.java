@@ -390,15 +390,16 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         names,
                         allocator,
                         new RoutineHeader(
+                                routine.oid(),
                                 signature.types().subList(0, routine.parameters().size()),
                                 outputs,
                                 shape));
         return new PlpgsqlBody(code, names, defaultConflict, inputs);
     }
 
-    /// The parameters and the result type of the routine being compiled.
+    /// The oid, parameters and result type of the routine being compiled. A DO block has oid 0.
     private record RoutineHeader(
-            List<Integer> types, List<VariableSlot> outputs, RoutineResults shape) {}
+            int oid, List<Integer> types, List<VariableSlot> outputs, RoutineResults shape) {}
 
     /// Parses and compiles PL/pgSQL.
     ///
@@ -422,6 +423,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             throw CompileErrors.locate(e, source, name, translator.failed());
         }
         return new CompiledRoutine(
+                outside.oid,
                 title,
                 body,
                 found,
@@ -442,7 +444,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         "inline_code_block",
                         names,
                         new VariableAllocator(catalog()),
-                        new RoutineHeader(List.of(), List.of(), results));
+                        new RoutineHeader(0, List.of(), List.of(), results));
         try (var frame = new Frame(host, code, results)) {
             new PlpgsqlBody(code, names, () -> ConflictDefaults.current(host.env()), List.of())
                     .run(frame, new @Nullable Object[0]);

@@ -50,6 +50,7 @@ record SqlBody(
         }
         var code =
                 new CompiledRoutine(
+                        routine.oid(),
                         routine.name(),
                         new SimpleSteps.NullStatement(0),
                         new VariableSlot(0, "", 0),

@@ -83,8 +83,15 @@ final class VariableAllocator {
         if (written.arrayBounds().isEmpty()) {
             return found;
         }
-        var type = catalog.type(found.type());
-        return new TypeResolver.Resolved(type == null ? 0 : type.array(), found.typmod());
+        var type = RowTypes.type(catalog, found.type());
+        if (type.isArray()) {
+            return found;
+        }
+        if (type.array() == 0) {
+            throw SqlErrors.undefinedObject(
+                    "could not find array type for data type " + TypeNames.format(type));
+        }
+        return new TypeResolver.Resolved(type.array(), found.typmod());
     }
 
     /// Returns the collation that a declaration names or takes over by `%TYPE`, or 0.

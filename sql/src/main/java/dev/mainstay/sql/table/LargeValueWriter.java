@@ -6,6 +6,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.row.LargeValueSink;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.NewerValue;
 import dev.mainstay.sql.type.ValueIdentity;
 import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.statemachine.Feature;
@@ -27,6 +28,7 @@ final class LargeValueWriter implements LargeValueSink {
     private final RowLogger log;
     private final int rowBytesMax;
     private final boolean allowsSearchable;
+    private final boolean allowsNewerValues;
 
     LargeValueWriter(TableLayout layout, Execution execution, RowNumbers numbers, RowLogger log) {
         this.log = log;
@@ -37,6 +39,7 @@ final class LargeValueWriter implements LargeValueSink {
         var store = transaction.store();
         rowBytesMax = store.allows(Feature.LARGE_VALUES) ? store.rowBytesMax() : Integer.MAX_VALUE;
         allowsSearchable = store.allows(Feature.BINARY_JSONB);
+        allowsNewerValues = store.allows(Feature.NEWER_VALUES);
     }
 
     /// Encodes a new row. Its references belong to another row, as in a table rewrite, so their
@@ -47,6 +50,9 @@ final class LargeValueWriter implements LargeValueSink {
 
     /// Encodes a row that [#keepUnchanged] has returned.
     byte[] encode(byte[] key, @Nullable Object[] row) {
+        if (!allowsNewerValues && NewerValue.isAmong(row)) {
+            transaction.store().require(Feature.NEWER_VALUES);
+        }
         return lastWrite.put(layout, key, layout.codec().encode(row, this));
     }
 

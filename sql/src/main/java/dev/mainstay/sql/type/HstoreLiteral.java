@@ -89,10 +89,10 @@ final class HstoreLiteral {
     }
 
     private SqlException unexpected() {
-        return SqlErrors.internal(
+        return SqlErrors.syntax(
                 at == text.length()
-                        ? "Unexpected end of string"
-                        : "Syntax error near \"%s\" at position %d"
+                        ? "syntax error in hstore: unexpected end of string"
+                        : "syntax error in hstore, near \"%s\" at position %d"
                                 .formatted(
                                         Character.toString(text.codePointAt(at)),
                                         Texts.byteLength(text.substring(0, at))));

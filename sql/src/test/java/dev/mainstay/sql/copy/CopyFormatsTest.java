@@ -91,6 +91,7 @@ class CopyFormatsTest {
                 .isEqualTo("[1, a\nb, x\"y] [2, null, ] [3, , \\.]");
         assertThat(read("(format csv, force_null (b), force_not_null (c))", "1,\"\",\n"))
                 .isEqualTo("[1, null, ]");
+        assertThat(read("csv force null * force not null *", "1,\"\",\n")).isEqualTo("[1, null, ]");
         assertThat(read("(format csv, header match)", "a,b,d\n"))
                 .isEqualTo(
                         "column name mismatch in header line field 3: got \"d\", expected \"c\""

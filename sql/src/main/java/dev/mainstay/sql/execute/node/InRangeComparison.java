@@ -87,7 +87,7 @@ interface InRangeComparison {
     /// Computes the bound without wrapping around midnight, which the type's operators would do.
     private static InRangeComparison timeWithZone(boolean isSubtracted, Codec order) {
         return (value, base, offset) -> {
-            long by = ((Interval) offset).micros();
+            long by = micros(offset);
             check(by < 0);
             var from = (TimeTz) base;
             return order.compare(
@@ -98,7 +98,7 @@ interface InRangeComparison {
 
     private static InRangeComparison time(boolean isSubtracted) {
         return (value, base, offset) -> {
-            long by = ((Interval) offset).micros();
+            long by = micros(offset);
             check(by < 0);
             long end = isSubtracted ? (Long) base - by : (Long) base + by;
             return Long.compare((Long) value, end);
@@ -130,8 +130,26 @@ interface InRangeComparison {
         boolean isDate = type == Oids.DATE;
         return (value, base, offset) -> {
             check(offsets.compare(offset, zero) < 0);
+            if (!((Interval) offset).isFinite() && infinitySign(base) == (isSubtracted ? 1 : -1)) {
+                // Infinity minus infinity: every value is in range.
+                return 0;
+            }
             var moved = end.value(new @Nullable Object[] {base, offset}, Evaluator.NO_ROW);
             return compare(order, isDate ? timestamp((Integer) value) : value, moved);
+        };
+    }
+
+    /// Returns the time part of an offset, cut so that no bound overflows.
+    private static long micros(Object offset) {
+        return Math.min(((Interval) offset).micros(), Long.MAX_VALUE / 4);
+    }
+
+    private static int infinitySign(Object base) {
+        return switch (base) {
+            case Interval span -> span.infinitySign();
+            case Integer days -> infinitySign(timestamp(days));
+            case Long micros -> micros == Long.MAX_VALUE ? 1 : micros == Long.MIN_VALUE ? -1 : 0;
+            default -> 0;
         };
     }
 

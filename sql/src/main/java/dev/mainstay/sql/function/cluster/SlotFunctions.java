@@ -167,7 +167,7 @@ public final class SlotFunctions {
     private static Object advance(CallSite call, @Nullable Object name, @Nullable Object lsn) {
         var slots = slots(call);
         if (int8(lsn) == 0) {
-            throw SqlErrors.internal("invalid target WAL LSN");
+            throw SqlErrors.invalidParameter("invalid target WAL LSN");
         }
         return answer(name, slots.advance(String.valueOf(name), int8(lsn)));
     }

@@ -22,7 +22,7 @@ final class DateFunctions {
                         "interval_to_char",
                         (_, a, b) -> {
                             var value = (Interval) Objects.requireNonNull(a);
-                            return text(b).isEmpty()
+                            return text(b).isEmpty() || !value.isFinite()
                                     ? null
                                     : DateFormatter.interval(value, text(b));
                         })

@@ -8,13 +8,17 @@ import dev.mainstay.sql.function.format.DateTemplate.Kind;
 import dev.mainstay.sql.function.format.DateTemplate.Node;
 import dev.mainstay.sql.function.format.DateTemplate.Ordinal;
 import dev.mainstay.sql.type.Zone;
+import dev.mainstay.sql.type.calendar.Abbreviations;
 import java.util.List;
+import java.util.Locale;
 
 /// Parses a date by a template. Blanks and punctuation need not match exactly unless the template
 /// has `FX`. Each text needs a new instance.
 final class DateScanner {
 
     private static final int[] TENS = {100_000, 10_000, 1000, 100, 10, 1};
+
+    private static final int ABBREVIATION_MAX = 10;
 
     private final String input;
     private final List<Node> nodes;
@@ -147,7 +151,8 @@ final class DateScanner {
             case ISO_DAY_OF_WEEK -> found.isoWeekday(number(index, 1), pattern);
             case ISO_DAY_OF_YEAR -> found.dayOfYear(number(index, 3), pattern);
             case FRACTION, MILLISECOND, MICROSECOND -> fraction(index, pattern);
-            case ZONE, OFFSET -> throw ScanErrors.onlyToChar(pattern.text());
+            case ZONE -> zone(index, pattern);
+            case OFFSET -> offset(index, pattern);
             case ZONE_HOUR -> zoneHour(index, pattern);
             case ZONE_MINUTE -> found.zoneMinute(number(index, 2), pattern);
             case YEAR_WITH_COMMA -> yearWithComma(pattern);
@@ -175,10 +180,37 @@ final class DateScanner {
         }
     }
 
+    /// Reads the longest abbreviation of a zone that the input begins with, or else an offset.
+    private void zone(int index, DatePattern pattern) {
+        for (int end = Math.min(at + ABBREVIATION_MAX, input.length()); end > at; end--) {
+            var known = Abbreviations.find(input.substring(at, end).toLowerCase(Locale.ROOT));
+            if (known != null) {
+                found.abbreviation(known);
+                at = end;
+                return;
+            }
+        }
+        if (!isOver() && Character.isLetter(input.charAt(at))) {
+            throw ScanErrors.invalid(
+                            "invalid value \"%s\" for \"%s\""
+                                    .formatted(input.substring(at), pattern.text()))
+                    .withDetail("Time zone abbreviation is not recognized.");
+        }
+        offset(index, pattern);
+    }
+
+    private void offset(int index, DatePattern pattern) {
+        zoneHour(index, pattern);
+        if (input.startsWith(":", at)) {
+            at++;
+            found.zoneMinute(number(index, 2), pattern);
+        }
+    }
+
     /// Reads the hour of a zone offset. Its minus sign may already have been skipped as a
     /// separator.
     private void zoneHour(int index, DatePattern pattern) {
-        char c = input.charAt(at);
+        char c = isOver() ? 0 : input.charAt(at);
         boolean isNegative;
         if (c == '+' || c == '-' || c == ' ') {
             isNegative = c == '-';

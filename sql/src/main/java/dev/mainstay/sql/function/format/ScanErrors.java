@@ -20,11 +20,6 @@ final class ScanErrors {
         return invalid("invalid value \"" + value + "\" for \"" + field + "\"");
     }
 
-    static SqlException onlyToChar(String field) {
-        return SqlErrors.notSupported(
-                "formatting field \"" + field + "\" is only supported in to_char");
-    }
-
     static SqlException noSuchName(String value, String field) {
         return invalidValue(value, field)
                 .withDetail(

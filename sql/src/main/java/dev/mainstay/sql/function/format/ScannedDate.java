@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.function.format.DatePattern.Calendar;
 import dev.mainstay.sql.function.format.DatePattern.Field;
 import dev.mainstay.sql.type.Zone;
+import dev.mainstay.sql.type.calendar.Abbreviations.Abbreviation;
 import dev.mainstay.sql.type.calendar.IsoWeek;
 import dev.mainstay.sql.type.calendar.Julian;
 import dev.mainstay.sql.type.time.DateTimeParts;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.type.time.SecondsPrecision;
 import dev.mainstay.sql.type.time.Timestamps;
 import java.util.EnumMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The fields that a template found in a text, and the date and time that they make together. A
 /// field that is 0 counts as missing, as in PostgreSQL.
@@ -24,6 +26,7 @@ final class ScannedDate {
     private int yearDigits;
     private int precision;
     private int zoneSign;
+    private @Nullable Abbreviation abbreviation;
 
     void use(Calendar other) {
         if (other != Calendar.ANY) {
@@ -102,6 +105,11 @@ final class ScannedDate {
         put(Field.ZONE_HOUR, value, pattern);
     }
 
+    void abbreviation(Abbreviation named) {
+        abbreviation = named;
+        zoneSign = 0;
+    }
+
     void zoneMinute(int value, DatePattern pattern) {
         zoneSign = zoneSign == 0 ? 1 : zoneSign;
         put(Field.ZONE_MINUTE, value, pattern);
@@ -141,7 +149,9 @@ final class ScannedDate {
         }
         long local = Timestamps.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
         long timestamp;
-        if (zoneSign == 0) {
+        if (zoneSign == 0 && abbreviation != null) {
+            timestamp = local - offset(abbreviation, local) * Timestamps.SECOND;
+        } else if (zoneSign == 0) {
             timestamp = Timestamps.fromLocal(local, zone);
         } else {
             long offset = get(Field.ZONE_HOUR) * 3600L + get(Field.ZONE_MINUTE) * 60L;
@@ -152,7 +162,24 @@ final class ScannedDate {
 
     /// Returns the zone offset in seconds east of UTC.
     int offset() {
+        if (zoneSign == 0 && abbreviation != null) {
+            var parts = parts("");
+            return offset(
+                    abbreviation,
+                    Timestamps.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay()));
+        }
         return zoneSign * (get(Field.ZONE_HOUR) * 3600 + get(Field.ZONE_MINUTE) * 60);
+    }
+
+    /// Returns the offset that an abbreviation had at a local time.
+    private static int offset(Abbreviation named, long local) {
+        var zone = named.zone();
+        if (zone == null) {
+            return named.offset();
+        }
+        long seconds = Timestamps.unixSeconds(local);
+        int ofZone = zone.atLocal(seconds).offset();
+        return named.offsetAt(zone, seconds - ofZone, ofZone);
     }
 
     int precision() {

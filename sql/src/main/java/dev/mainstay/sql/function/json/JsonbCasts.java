@@ -22,9 +22,14 @@ final class JsonbCasts {
                             if (json(a) instanceof Json.Bool b) {
                                 return b.value();
                             }
+                            if (isNull(a)) {
+                                return null;
+                            }
                             throw cannotCast(json(a), "boolean");
                         })
-                .one("jsonb_numeric", (_, a) -> number(json(a), "numeric").value())
+                .one(
+                        "jsonb_numeric",
+                        (_, a) -> isNull(a) ? null : number(json(a), "numeric").value())
                 .one("jsonb_int2", (call, a) -> convert(call, a, "numeric_int2", "smallint"))
                 .one("jsonb_int4", (call, a) -> convert(call, a, "numeric_int4", "integer"))
                 .one("jsonb_int8", (call, a) -> convert(call, a, "numeric_int8", "bigint"))
@@ -32,6 +37,10 @@ final class JsonbCasts {
                 .one(
                         "jsonb_float8",
                         (call, a) -> convert(call, a, "numeric_float8", "double precision"));
+    }
+
+    private static boolean isNull(@Nullable Object value) {
+        return JsonbFunctions.typeOf(json(value)).equals("null");
     }
 
     private static Json.Numeral number(Json value, String type) {
@@ -43,6 +52,9 @@ final class JsonbCasts {
 
     private static @Nullable Object convert(
             CallSite call, @Nullable Object value, String function, String type) {
+        if (isNull(value)) {
+            return null;
+        }
         var number = number(json(value), type).value();
         if (Builtins.function(function) instanceof Fn.One cast) {
             return cast.call(call, number);

@@ -111,7 +111,7 @@ final class VectorFunctions {
         int weight = weight(letter);
         if (weight < 0) {
             int code = letter.isEmpty() ? 0 : letter.charAt(0);
-            throw SqlErrors.internal("unrecognized weight: " + code);
+            throw SqlErrors.invalidParameter("unrecognized weight: " + code);
         }
         return map(
                 vector,

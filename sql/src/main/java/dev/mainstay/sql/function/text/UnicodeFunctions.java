@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.text;
 
 import static dev.mainstay.sql.function.StrictArguments.text;
 
+import com.ibm.icu.lang.UCharacter;
 import com.ibm.icu.text.Normalizer2;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
@@ -15,11 +16,21 @@ public final class UnicodeFunctions {
     private UnicodeFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.one("unistr", (_, a) -> new Escapes(text(a)).decode())
+        builtins.many("unicode_version", (_, _) -> version())
+                .many("icu_unicode_version", (_, _) -> version())
+                .one(
+                        "unicode_assigned",
+                        (_, a) -> text(a).codePoints().allMatch(UCharacter::isDefined))
+                .one("unistr", (_, a) -> new Escapes(text(a)).decode())
                 .two("unicode_normalize_func", (_, a, b) -> normalize(text(a), form(text(b))))
                 .two(
                         "unicode_is_normalized",
                         (_, a, b) -> form(text(b)).isNormalized(CheckedChars.of(text(a))));
+    }
+
+    private static String version() {
+        var version = UCharacter.getUnicodeVersion();
+        return version.getMajor() + "." + version.getMinor();
     }
 
     private static String normalize(String text, Normalizer2 form) {

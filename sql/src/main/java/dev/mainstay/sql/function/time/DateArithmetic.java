@@ -45,13 +45,13 @@ final class DateArithmetic {
     }
 
     private static void times(Builtins builtins) {
-        builtins.two("time_pl_interval", (_, a, b) -> ofDay(micros(a) + interval(b).micros()))
-                .two("#1848", (_, a, b) -> ofDay(micros(b) + interval(a).micros()))
-                .two("time_mi_interval", (_, a, b) -> ofDay(micros(a) - interval(b).micros()))
+        builtins.two("time_pl_interval", (_, a, b) -> ofDay(micros(a) + added(b)))
+                .two("#1848", (_, a, b) -> ofDay(micros(b) + added(a)))
+                .two("time_mi_interval", (_, a, b) -> ofDay(micros(a) - subtracted(b)))
                 .two("time_mi_time", (_, a, b) -> new Interval(0, 0, micros(a) - micros(b)))
-                .two("timetz_pl_interval", (_, a, b) -> add(timeTz(a), interval(b).micros()))
-                .two("#2547", (_, a, b) -> add(timeTz(b), interval(a).micros()))
-                .two("timetz_mi_interval", (_, a, b) -> add(timeTz(a), -interval(b).micros()));
+                .two("timetz_pl_interval", (_, a, b) -> add(timeTz(a), added(b)))
+                .two("#2547", (_, a, b) -> add(timeTz(b), added(a)))
+                .two("timetz_mi_interval", (_, a, b) -> add(timeTz(a), -subtracted(b)));
     }
 
     private static void timestamps(Builtins builtins) {
@@ -100,6 +100,22 @@ final class DateArithmetic {
         return (int) sum;
     }
 
+    /// Returns the part of an interval that is added to a time of day.
+    static long added(@Nullable Object span) {
+        return timePart(span, "cannot add infinite interval to time");
+    }
+
+    private static long subtracted(@Nullable Object span) {
+        return timePart(span, "cannot subtract infinite interval from time");
+    }
+
+    static long timePart(@Nullable Object span, String refusal) {
+        if (!interval(span).isFinite()) {
+            throw SqlErrors.datetimeOverflow(refusal);
+        }
+        return interval(span).micros();
+    }
+
     static long ofDay(long time) {
         return Math.floorMod(time, Timestamps.DAY);
     }
@@ -110,18 +126,26 @@ final class DateArithmetic {
 
     private static Interval subtract(long a, long b) {
         if (!Timestamps.isFinite(a) || !Timestamps.isFinite(b)) {
-            throw SqlErrors.datetimeOverflow("cannot subtract infinite timestamps");
+            return IntervalArithmetic.infiniteSum(
+                    Timestamps.infinitySign(a), -Timestamps.infinitySign(b));
         }
-        return IntervalArithmetic.justifyHours(new Interval(0, 0, a - b));
+        return IntervalArithmetic.justifyHours(
+                IntervalArithmetic.subtract(new Interval(0, 0, a), new Interval(0, 0, b)));
     }
 
     static long subtract(long timestamp, Interval span, @Nullable Zone zone) {
-        return add(timestamp, new Interval(-span.months(), -span.days(), -span.micros()), zone);
+        return add(timestamp, IntervalArithmetic.negate(span), zone);
     }
 
     /// Adds the months, then the days, then the time. With a zone, months and days are added in
     /// local time; the time part is absolute.
     static long add(long timestamp, Interval span, @Nullable Zone zone) {
+        if (!span.isFinite()) {
+            if (Timestamps.infinitySign(timestamp) == -span.infinitySign()) {
+                throw Timestamps.outOfRange();
+            }
+            return span.infinitySign() > 0 ? Timestamps.INFINITY : Timestamps.MINUS_INFINITY;
+        }
         if (!Timestamps.isFinite(timestamp)) {
             return timestamp;
         }

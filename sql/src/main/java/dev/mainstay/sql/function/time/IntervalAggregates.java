@@ -20,6 +20,11 @@ final class IntervalAggregates implements Aggregate.State {
     private Interval sum = new Interval(0, 0, 0);
     private long count;
 
+    /// The infinite inputs are counted apart, so that a moving window can remove them again.
+    private long infinities;
+
+    private long minusInfinities;
+
     private IntervalAggregates(boolean isAverage) {
         this.isAverage = isAverage;
     }
@@ -60,13 +65,23 @@ final class IntervalAggregates implements Aggregate.State {
 
     @Override
     public void add(@Nullable Object[] arguments) {
-        sum = IntervalArithmetic.add(sum, interval(arguments[0]));
+        var value = interval(arguments[0]);
+        switch (value.infinitySign()) {
+            case 1 -> infinities++;
+            case -1 -> minusInfinities++;
+            default -> sum = IntervalArithmetic.add(sum, value);
+        }
         count++;
     }
 
     @Override
     public boolean remove(@Nullable Object[] arguments) {
-        sum = IntervalArithmetic.subtract(sum, interval(arguments[0]));
+        var value = interval(arguments[0]);
+        switch (value.infinitySign()) {
+            case 1 -> infinities--;
+            case -1 -> minusInfinities--;
+            default -> sum = IntervalArithmetic.subtract(sum, value);
+        }
         count--;
         return true;
     }
@@ -75,6 +90,10 @@ final class IntervalAggregates implements Aggregate.State {
     public @Nullable Object result() {
         if (count == 0) {
             return null;
+        }
+        if (infinities + minusInfinities > 0) {
+            return IntervalArithmetic.infiniteSum(
+                    Long.signum(infinities), -Long.signum(minusInfinities));
         }
         return isAverage ? IntervalArithmetic.divide(sum, (double) count) : sum;
     }

@@ -4,6 +4,8 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.ValueErrors;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.calendar.Julian;
 import dev.mainstay.sql.type.time.DateTimeParts;
 import dev.mainstay.sql.type.time.Timestamps;
@@ -22,21 +24,43 @@ public final class IntervalArithmetic {
     }
 
     public static Interval negate(Interval a) {
-        return new Interval(
-                narrow(-(long) a.months()), narrow(-(long) a.days()), subtract(0, a.micros()));
+        return subtract(new Interval(0, 0, 0), a);
+    }
+
+    /// Returns the sum of two terms, one or both of which are infinite with these signs.
+    static Interval infiniteSum(int a, int b) {
+        if (a + b == 0) {
+            throw outOfRange();
+        }
+        return Interval.infinite(a + b > 0);
+    }
+
+    /// Builds the result of finite operands, which must not be taken for an infinity.
+    private static Interval finite(int months, int days, long micros) {
+        var result = new Interval(months, days, micros);
+        if (!result.isFinite()) {
+            throw outOfRange();
+        }
+        return result;
     }
 
     public static Interval add(Interval a, Interval b) {
+        if (!a.isFinite() || !b.isFinite()) {
+            return infiniteSum(a.infinitySign(), b.infinitySign());
+        }
         long micros = a.micros() + b.micros();
         if (((a.micros() ^ micros) & (b.micros() ^ micros)) < 0) {
             throw outOfRange();
         }
-        return new Interval(
+        return finite(
                 narrow((long) a.months() + b.months()), narrow((long) a.days() + b.days()), micros);
     }
 
     public static Interval subtract(Interval a, Interval b) {
-        return new Interval(
+        if (!a.isFinite() || !b.isFinite()) {
+            return infiniteSum(a.infinitySign(), -b.infinitySign());
+        }
+        return finite(
                 narrow((long) a.months() - b.months()),
                 narrow((long) a.days() - b.days()),
                 subtract(a.micros(), b.micros()));
@@ -65,12 +89,20 @@ public final class IntervalArithmetic {
     }
 
     static Interval multiply(Interval a, double factor) {
+        if (!a.isFinite() || Double.isInfinite(factor)) {
+            int sign = Types.get(Oids.INTERVAL).codec().compare(a, new Interval(0, 0, 0));
+            // Zero or NaN as a factor gives no sign.
+            return infiniteSum(Integer.signum(sign) * (int) Math.signum(factor), 0);
+        }
         return scale(a.months() * factor, a.days() * factor, a.micros() * factor);
     }
 
     public static Interval divide(Interval a, double divisor) {
         if (divisor == 0) {
             throw ValueErrors.divisionByZero();
+        }
+        if (!a.isFinite()) {
+            return multiply(a, Double.isInfinite(divisor) ? 0 : divisor);
         }
         return scale(a.months() / divisor, a.days() / divisor, a.micros() / divisor);
     }
@@ -100,6 +132,9 @@ public final class IntervalArithmetic {
     }
 
     static Interval justifyHours(Interval a) {
+        if (!a.isFinite()) {
+            return a;
+        }
         long wholeDays = a.micros() / Timestamps.DAY;
         return alignTime(
                 a.months(), narrow(a.days() + wholeDays), a.micros() - wholeDays * Timestamps.DAY);
@@ -117,6 +152,9 @@ public final class IntervalArithmetic {
     }
 
     static Interval justifyDays(Interval a) {
+        if (!a.isFinite()) {
+            return a;
+        }
         int wholeMonths = a.days() / MONTH_DAYS;
         int days = a.days() - wholeMonths * MONTH_DAYS;
         int months = narrow((long) a.months() + wholeMonths);
@@ -131,6 +169,9 @@ public final class IntervalArithmetic {
     }
 
     static Interval justify(Interval a) {
+        if (!a.isFinite()) {
+            return a;
+        }
         long wholeDays = a.micros() / Timestamps.DAY;
         long micros = a.micros() - wholeDays * Timestamps.DAY;
         long allDays = a.days() + wholeDays;
@@ -148,8 +189,8 @@ public final class IntervalArithmetic {
 
     /// Implements `age`: subtracts field by field, so that years and months follow the calendar.
     static Interval age(long a, long b) {
-        if (a == Timestamps.MINUS_INFINITY || b == Timestamps.MINUS_INFINITY) {
-            throw Timestamps.outOfRange();
+        if (!Timestamps.isFinite(a) || !Timestamps.isFinite(b)) {
+            return infiniteSum(Timestamps.infinitySign(a), -Timestamps.infinitySign(b));
         }
         boolean isNegative = a < b;
         var later = DateTimeParts.of(isNegative ? b : a);

@@ -35,7 +35,7 @@ final class IntervalFunctions {
                         (_, a) -> IntervalArithmetic.justifyHours(interval(a)))
                 .one("interval_justify_days", (_, a) -> IntervalArithmetic.justifyDays(interval(a)))
                 .one("interval_justify_interval", (_, a) -> IntervalArithmetic.justify(interval(a)))
-                .one("interval_finite", (_, _) -> true)
+                .one("interval_finite", (_, a) -> interval(a).isFinite())
                 .two("interval_scale", (_, a, b) -> IntervalFields.fit(interval(a), int4(b)));
         ages(builtins);
     }

@@ -28,7 +28,7 @@ final class OverlapsFunctions {
         add(builtins, "overlaps_time", time);
         add(builtins, "overlaps_timetz", Types.get(Oids.TIMETZ).codec());
         add(builtins, "overlaps_timestamp", timestamp);
-        End timeEnd = (_, a, b) -> DateArithmetic.ofDay(micros(a) + interval(b).micros());
+        End timeEnd = (_, a, b) -> DateArithmetic.ofDay(micros(a) + DateArithmetic.added(b));
         End timestampEnd = (_, a, b) -> DateArithmetic.add(micros(a), interval(b), null);
         End zonedEnd = (call, a, b) -> DateArithmetic.add(micros(a), interval(b), zone(call));
         withLengths(builtins, new int[] {1309, 1310, 1311}, time, timeEnd);

@@ -2,7 +2,6 @@ package dev.mainstay.sql.function.time;
 
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.time.TimeArguments.date;
-import static dev.mainstay.sql.function.time.TimeArguments.interval;
 import static dev.mainstay.sql.function.time.TimeArguments.micros;
 import static dev.mainstay.sql.function.time.TimeArguments.now;
 import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
@@ -65,7 +64,12 @@ final class TimeCasts {
 
     private static void times(Builtins builtins) {
         builtins.one("time_interval", (_, a) -> new Interval(0, 0, micros(a)))
-                .one("interval_time", (_, a) -> DateArithmetic.ofDay(interval(a).micros()))
+                .one(
+                        "interval_time",
+                        (_, a) ->
+                                DateArithmetic.ofDay(
+                                        DateArithmetic.timePart(
+                                                a, "cannot convert infinite interval to time")))
                 .one("timetz_time", (_, a) -> timeTz(a).micros())
                 .one(
                         "time_timetz",

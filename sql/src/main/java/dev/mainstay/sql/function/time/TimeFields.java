@@ -210,8 +210,19 @@ final class TimeFields {
         return timeField(unit, parts);
     }
 
-    private static Numeric ofInterval(String name, Interval value) {
+    private static @Nullable Numeric ofInterval(String name, Interval value) {
         var unit = TimeUnits.of(name, TimeUnits.INTERVAL);
+        var field = ofFiniteInterval(name, unit, value);
+        if (value.isFinite()) {
+            return field;
+        }
+        // The days and hours of an interval have no upper bound, unlike those of a timestamp.
+        return infinite(
+                unit == Unit.DAY || unit == Unit.HOUR ? Unit.EPOCH : unit,
+                value.infinitySign() > 0);
+    }
+
+    private static Numeric ofFiniteInterval(String name, Unit unit, Interval value) {
         int years = value.months() / 12;
         long seconds = value.micros() % Timestamps.MINUTE;
         return switch (unit) {
@@ -221,6 +232,7 @@ final class TimeFields {
             case MINUTE -> Numeric.of(value.micros() / Timestamps.MINUTE % 60);
             case HOUR -> Numeric.of(value.micros() / Timestamps.HOUR);
             case DAY -> Numeric.of(value.days());
+            case WEEK -> Numeric.of(value.days() / 7);
             case MONTH -> Numeric.of(value.months() % 12);
             case QUARTER -> Numeric.of(value.months() % 12 / 3 + 1);
             case YEAR -> Numeric.of(years);

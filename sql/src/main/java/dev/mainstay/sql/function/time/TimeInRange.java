@@ -59,11 +59,17 @@ final class TimeInRange {
 
     private static boolean isWithin(
             long value, long base, @Nullable Object[] a, @Nullable Zone zone) {
+        if (offset(a).infinitySign() * Timestamps.infinitySign(base) < 0) {
+            return true;
+        }
         long limit = DateArithmetic.add(base, offset(a), zone);
         return bool(a[4]) ? value <= limit : value >= limit;
     }
 
     private static boolean isIntervalWithin(@Nullable Object[] a) {
+        if (offset(a).infinitySign() * interval(a[1]).infinitySign() < 0) {
+            return true;
+        }
         Codec codec = Types.get(Oids.INTERVAL).codec();
         int order =
                 codec.compare(interval(a[0]), IntervalArithmetic.add(interval(a[1]), offset(a)));

@@ -31,6 +31,9 @@ final class TimeSeries implements Iterator<@Nullable Object> {
         if (direction == 0) {
             throw SqlErrors.invalidParameter("step size cannot equal zero");
         }
+        if (!step.isFinite()) {
+            throw SqlErrors.invalidParameter("step size cannot be infinite");
+        }
         this.next = first;
         this.last = last;
         this.step = step;

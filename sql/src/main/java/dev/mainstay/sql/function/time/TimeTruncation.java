@@ -105,6 +105,11 @@ final class TimeTruncation {
 
     private static Interval truncate(String name, Interval value) {
         var unit = TimeUnits.ofInterval(name, TimeUnits.INTERVAL);
+        var truncated = truncate(name, unit, value);
+        return value.isFinite() ? truncated : value;
+    }
+
+    private static Interval truncate(String name, Unit unit, Interval value) {
         int months = value.months();
         long micros = value.micros();
         return switch (unit) {
@@ -137,6 +142,9 @@ final class TimeTruncation {
         }
         if (!Timestamps.isFinite(origin)) {
             throw SqlErrors.datetimeOverflow("origin out of range");
+        }
+        if (!stride.isFinite()) {
+            throw SqlErrors.datetimeOverflow("timestamps cannot be binned into infinite intervals");
         }
         if (stride.months() != 0) {
             throw SqlErrors.notSupported(

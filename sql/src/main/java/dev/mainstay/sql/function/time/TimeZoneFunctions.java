@@ -122,7 +122,10 @@ final class TimeZoneFunctions {
         if (offset.months() != 0 || offset.days() != 0) {
             var text = Types.get(Oids.INTERVAL).codec().format(offset, Formats.DEFAULT);
             throw SqlErrors.invalidParameter(
-                    "interval time zone \"" + text + "\" must not include months or days");
+                    "interval time zone \""
+                            + text
+                            + "\" must "
+                            + (offset.isFinite() ? "not include months or days" : "be finite"));
         }
         return Zone.fixed("", (int) (offset.micros() / Timestamps.SECOND), "");
     }

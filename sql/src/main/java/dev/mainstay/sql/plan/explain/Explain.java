@@ -20,9 +20,13 @@ public final class Explain {
             Map<String, String> settings,
             double planning,
             List<TriggerTime> triggers,
+            @Nullable Serialization serialization,
             double execution) {
-        public static final Summary NONE = new Summary(Map.of(), 0, List.of(), 0);
+        public static final Summary NONE = new Summary(Map.of(), 0, List.of(), null, 0);
     }
+
+    /// What it took to convert the result rows for the client.
+    public record Serialization(double millis, long kilobytes, String format) {}
 
     public record TriggerTime(String name, String table, double millis, long calls) {}
 

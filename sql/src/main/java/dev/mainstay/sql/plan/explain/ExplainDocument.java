@@ -39,11 +39,24 @@ final class ExplainDocument {
         }
         if (measured != null) {
             top.put("Triggers", summary.triggers().stream().map(this::trigger).toList());
+            if (summary.serialization() != null) {
+                top.put("Serialization", serialization(summary.serialization()));
+            }
             if (options.hasSummary()) {
                 top.put("Execution Time", number(summary.execution(), 3));
             }
         }
         return top;
+    }
+
+    private Map<String, Object> serialization(Explain.Serialization sent) {
+        var fields = new LinkedHashMap<String, Object>();
+        if (options.hasTiming()) {
+            fields.put("Time", number(sent.millis(), 3));
+        }
+        fields.put("Output Volume", count(sent.kilobytes()));
+        fields.put("Format", sent.format());
+        return fields;
     }
 
     private Map<String, Object> trigger(Explain.TriggerTime trigger) {

@@ -42,6 +42,17 @@ final class TextLayout {
                     "Trigger " + trigger.name() + (namesTables ? " on " + trigger.table() : ""),
                     time + "calls=" + trigger.calls());
         }
+        var sent = summary.serialization();
+        if (sent != null) {
+            var time =
+                    options.hasTiming()
+                            ? String.format(Locale.ROOT, "time=%.3f ms  ", sent.millis())
+                            : "";
+            add(
+                    0,
+                    "Serialization",
+                    time + "output=" + sent.kilobytes() + "kB  format=" + sent.format());
+        }
         if (options.hasSummary() && measured != null) {
             lines.add(String.format(Locale.ROOT, "Execution Time: %.3f ms", summary.execution()));
         }

@@ -31,6 +31,7 @@ import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Executes COPY FROM STDIN and COPY TO STDOUT.
 final class CopyCommand {
@@ -132,17 +133,14 @@ final class CopyCommand {
     }
 
     private static void checkForced(CopyOptions options, Relation table, List<Column> columns) {
-        var quoted = options.forceQuote();
-        if (quoted != null) {
-            checkForced("FORCE_QUOTE", quoted, table, columns);
-        }
+        checkForced("FORCE_QUOTE", options.forceQuote(), table, columns);
         checkForced("FORCE_NOT_NULL", options.forceNotNull(), table, columns);
         checkForced("FORCE_NULL", options.forceNull(), table, columns);
     }
 
     private static void checkForced(
-            String option, List<String> names, Relation table, List<Column> columns) {
-        for (var name : names) {
+            String option, @Nullable List<String> names, Relation table, List<Column> columns) {
+        for (var name : names == null ? List.<String>of() : names) {
             if (!columns.contains(table.requireColumn(name))) {
                 throw SqlErrors.invalidColumnReference(
                         option + " column \"" + name + "\" not referenced by COPY");

@@ -16,10 +16,13 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.largeobject.LargeObjectAccess;
+import dev.mainstay.sql.largeobject.LargeObjectReader;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.ValueLimit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `has_table_privilege` and its relatives. Each has six forms: the role is the current one, a name
@@ -61,6 +64,8 @@ final class PrivilegeFunctions {
                 "foreign_data_wrapper",
                 AclKind.FOREIGN_WRAPPER,
                 absent("foreign-data wrapper"));
+        register(builtins, "largeobject", AclKind.LARGE_OBJECT, PrivilegeFunctions::largeObject);
+        builtins.many("pg_get_acl", (call, a) -> acl(call, a[0], a[1], a[2]));
         register(builtins, "parameter", AclKind.PARAMETER, (_, _) -> PARAMETER);
         builtins.many("has_any_column_privilege_name", (call, a) -> any(call, null, a))
                 .many("has_any_column_privilege_id", (call, a) -> any(call, null, a));
@@ -183,6 +188,40 @@ final class PrivilegeFunctions {
                         catalog,
                         named != null && named.isArray() ? named.element() : target.object());
         return user == null ? target : user;
+    }
+
+    private static @Nullable Target largeObject(CallSite call, @Nullable Object id) {
+        var object = LargeObjectReader.ofStatement(call.env()).find(oid(id));
+        return object == null ? null : new LargeObjectAccess(call.env(), object).target();
+    }
+
+    /// Returns the column with the grants in an object's row of a catalog.
+    private static @Nullable Object acl(
+            CallSite call, @Nullable Object catalog, @Nullable Object id, @Nullable Object part) {
+        var table = call.env().catalog().relation(oid(catalog));
+        if (table == null || table.namespace() != BuiltInObjects.PG_CATALOG) {
+            return null;
+        }
+        var name = table.name().equals("pg_largeobject") ? "pg_largeobject_metadata" : table.name();
+        List<Map<String, @Nullable Object>> rows = List.of();
+        if (name.equals("pg_class") && part instanceof Integer number && number != 0) {
+            rows =
+                    ViewFunctions.read(call, "pg_attribute", "attrelid", id).stream()
+                            .filter(row ->
+                                    row.get("attnum") instanceof Short own
+                                            && own.intValue() == number)
+                            .toList();
+        } else if (!name.equals(table.name()) || table.column("oid") != null) {
+            rows = ViewFunctions.read(call, name, "oid", id);
+        }
+        for (var row : rows) {
+            for (var column : row.entrySet()) {
+                if (column.getKey().endsWith("acl")) {
+                    return column.getValue();
+                }
+            }
+        }
+        return null;
     }
 
     private static Target routine(CallSite call, @Nullable Object function) {

@@ -40,7 +40,7 @@ public final class IntervalFields {
     /// Applies a type modifier: drops the fields smaller than its last field, and rounds the
     /// seconds.
     public static Interval fit(Interval value, int typmod) {
-        if (typmod < 0) {
+        if (typmod < 0 || !value.isFinite()) {
             return value;
         }
         int months = value.months();

@@ -8,10 +8,13 @@ import dev.mainstay.sql.type.time.DateTimeKeywords.Role;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Parses an interval with unit words, such as `1 year 2 mons -3 days 04:05:06`, or in SQL's
 /// notation without them. It reads from right to left, because a unit follows its number.
 final class IntervalReader {
+
+    private static final Pattern INFINITY = Pattern.compile("(?i)[\\s@]*+([-+]?)\\s*+infinity\\s*");
 
     private final DateTimeTokens fields;
     private final int range;
@@ -34,6 +37,10 @@ final class IntervalReader {
 
     /// @param range the fields of the type, see [IntervalFields]
     static Interval parse(String text, int range, IntervalStyle style) {
+        var infinity = INFINITY.matcher(text);
+        if (infinity.matches()) {
+            return Interval.infinite(!infinity.group(1).equals("-"));
+        }
         IntervalSum sum;
         try {
             sum = new IntervalReader(text, range, style).read();

@@ -36,6 +36,9 @@ final class IntervalWriter {
     }
 
     static String format(Interval value, IntervalStyle style) {
+        if (!value.isFinite()) {
+            return value.infinitySign() > 0 ? "infinity" : "-infinity";
+        }
         var writer = new IntervalWriter(value);
         switch (style) {
             case POSTGRES -> writer.postgres();

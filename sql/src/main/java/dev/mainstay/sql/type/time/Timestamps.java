@@ -37,6 +37,11 @@ public final class Timestamps {
         return timestamp != INFINITY && timestamp != MINUS_INFINITY;
     }
 
+    /// Returns 1 for infinity, -1 for minus infinity, and 0 for a finite timestamp.
+    public static int infinitySign(long timestamp) {
+        return isFinite(timestamp) ? 0 : Long.signum(timestamp);
+    }
+
     public static boolean isFiniteDate(int date) {
         return date != DATE_INFINITY && date != DATE_MINUS_INFINITY;
     }

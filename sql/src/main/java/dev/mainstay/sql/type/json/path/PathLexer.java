@@ -5,8 +5,13 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Splits a jsonpath into tokens. [#kind] and [#text] describe the current token.
 final class PathLexer {
@@ -27,6 +32,10 @@ final class PathLexer {
     private static final String[] LONG_SYMBOLS = {"&&", "||", "**", "<=", "==", "<>", "!=", ">="};
     private static final Map<Character, Character> ESCAPES =
             Map.of('b', '\b', 'f', '\f', 'n', '\n', 'r', '\r', 't', '\t', 'v', '\013');
+
+    private static final Pattern PREFIXED_INTEGER =
+            Pattern.compile(
+                    "(?i)0(?:x\\p{XDigit}(?:_?\\p{XDigit})*+|o[0-7](?:_?[0-7])*+|b[01](?:_?[01])*+)");
 
     private final String input;
     private int at;
@@ -143,13 +152,30 @@ final class PathLexer {
         return SYMBOLS.indexOf(c) < 0 && c != '"' && !isBlank(c);
     }
 
+    /// Passes digits, between which single underscores may stand.
     private void digits() {
         while (Ascii.isDigitAt(input, at)) {
-            at++;
+            at += input.startsWith("_", at + 1) && Ascii.isDigitAt(input, at + 2) ? 2 : 1;
         }
     }
 
+    /// Reads an integer such as `0x1F`, if one begins here, and gives it its decimal text.
+    private boolean acceptPrefixedInteger() {
+        var digits = PREFIXED_INTEGER.matcher(input).region(at, input.length());
+        if (!digits.lookingAt() || isWord(digits.end())) {
+            return false;
+        }
+        at = digits.end();
+        Codec numeric = Types.get(Oids.NUMERIC).codec();
+        var value = numeric.parse(digits.group(), -1, Formats.DEFAULT);
+        set(Kind.INTEGER, numeric.format(value, Formats.DEFAULT));
+        return true;
+    }
+
     private void number() {
+        if (acceptPrefixedInteger()) {
+            return;
+        }
         boolean isInteger = input.charAt(at) != '.';
         if (isInteger && input.charAt(at) == '0') {
             at++;
@@ -180,7 +206,7 @@ final class PathLexer {
             at += Character.charCount(input.codePointAt(at));
             throw near("trailing junk after numeric literal");
         }
-        set(isInteger ? Kind.INTEGER : Kind.NUMBER, input.substring(start, at));
+        set(isInteger ? Kind.INTEGER : Kind.NUMBER, input.substring(start, at).replace("_", ""));
     }
 
     private String word() {
