@@ -29,7 +29,6 @@ insert into v7 values (70, 'x', 1);
 alter view v7 set (check_option = cascaded);
 insert into v7 values (71, 'x', 1);
 select pg_get_viewdef('v2'::regclass);
-merge into v2 using (values (1)) x(a) on i = a when matched then update set i = 99;
 create index on t ((s || i));
 create index on t ((i || s));
 create index on t ((s || i::text));
