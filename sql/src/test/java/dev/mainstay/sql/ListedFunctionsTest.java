@@ -47,11 +47,18 @@ class ListedFunctionsTest {
     /// The errors 0A000 and XX000 with which PostgreSQL refuses the same arguments.
     private static final Pattern REFUSALS_OF_POSTGRES =
             Pattern.compile(
-                    "! 0A000 (cannot accept a value of type|acl\\w+ is no longer"
-                        + " supported|extension .* is not available|identifying an object of class"
-                        + " 0 )|! XX000 (.*expected (\\d-element \\w+|state) array|cache lookup"
-                        + " failed for text search|could not open relation with OID 0|unrecognized"
-                        + " object type abbreviation)");
+                    String.join(
+                            "|",
+                            "0A000 cannot accept a value of type",
+                            "0A000 acl\\w+ is no longer supported",
+                            "0A000 extension .* is not available",
+                            "0A000 identifying an object of class 0 ",
+                            "0A000 cannot enable failover for a temporary",
+                            "XX000 .*expected (\\d-element \\w+|state) array",
+                            "XX000 cache lookup failed for text search",
+                            "XX000 could not open relation with OID 0",
+                            "XX000 unrecognized object type abbreviation",
+                            "XX000 variadic arguments must be name"));
 
     /// A missing feature, an internal error, or a call that has not reached its function.
     private static final Pattern FAULT =
