@@ -37,14 +37,16 @@ public final class BuiltInObjects {
 
     public static final int SUBSCRIBERS = 6304;
 
-    /// The predefined roles of PostgreSQL 16 to 18, which builds up to 0.3 lack.
+    public static final int RESERVED_CONNECTIONS = 4550;
+
+/// The predefined roles of PostgreSQL 16 to 18, which builds up to 0.3 lack.
     private static final Map<Integer, String> NEWER_ROLES =
             Map.of(
                     MAINTAINERS,
                     "pg_maintain",
                     SUBSCRIBERS,
                     "pg_create_subscription",
-                    4550,
+                    RESERVED_CONNECTIONS,
                     "pg_use_reserved_connections",
                     6392,
                     "pg_signal_autovacuum_worker");

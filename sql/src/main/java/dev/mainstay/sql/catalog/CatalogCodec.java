@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.kind.AclPrivilege;
@@ -71,16 +72,9 @@ public final class CatalogCodec {
             case DefaultGrants g ->
                     to.number(g.role())
                             .number(g.namespace())
-                            .letter(g.letter())
+                            .letter(g.letter()).uses(Feature.NEWER_PRIVILEGES, g.kind() == AclKind.LARGE_OBJECT)
                             .list(g.list(), CatalogCodec::grant);
-            case RoleMembership m ->
-                    to.number(m.role())
-                            .number(m.member())
-                            .number(m.grantor())
-                            .flag(m.isAdmin())
-                            .since(Feature.NEWER_PRIVILEGES)
-                            .optional(m.inherit(), CatalogFieldWriter::flag)
-                            .flag(!m.canSet());
+            case RoleMembership membership -> membership.write(to);
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
             case TableStatistics statistics -> StatisticsCodec.write(to, statistics);
             case Extension extension -> extension.write(to);
@@ -142,13 +136,7 @@ public final class CatalogCodec {
                             DefaultGrants.kindOf(from.letter()),
                             from.list(CatalogCodec::grant));
             case CatalogPrefix.ROLE_MEMBERSHIP ->
-                    new RoleMembership(
-                            from.number(),
-                            from.number(),
-                            from.number(),
-                            from.flag(),
-                            from.optional(CatalogFieldReader::flag),
-                            !from.flag());
+                    RoleMembership.read(from);
             case CatalogPrefix.ROLE_SETTINGS ->
                     new RoleSettings(from.number(), from.number(), from.texts());
             case CatalogPrefix.STATISTICS -> StatisticsCodec.read(from, false);
@@ -175,7 +163,7 @@ public final class CatalogCodec {
         values.keySet()
                 .forEach(name -> to.uses(Feature.READ_LEASES, name.startsWith("ha.read_leases")));
         to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
-        for (var limit : List.of("max_connections", "superuser_reserved_connections")) {
+        for (var limit : List.of("max_connections", "reserved_connections", "superuser_reserved_connections")) {
             values.keySet()
                     .forEach(name -> to.uses(Feature.CONNECTION_LIMITS, name.startsWith(limit)));
         }
@@ -189,7 +177,8 @@ public final class CatalogCodec {
                         to.uses(
                                 Feature.NEWER_SQL,
                                 name.toLowerCase(Locale.ROOT).startsWith("ha.postgres_version")));
-        return to.texts(values);
+        to.uses(Feature.NEWER_PRIVILEGES, values.keySet().stream().anyMatch("createrole_self_grant"::equalsIgnoreCase));
+return to.texts(values);
     }
 
     static void grant(CatalogFieldWriter to, Grants.Grant grant) {

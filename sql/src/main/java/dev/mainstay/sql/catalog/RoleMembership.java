@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.statemachine.Feature;
+import java.util.List;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import org.jspecify.annotations.Nullable;
@@ -8,17 +10,51 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param inherit the option INHERIT; null if the member's attribute decides, as in PostgreSQL 15
 /// @param canSet the option SET, which allows SET ROLE
-public record RoleMembership(
-        int role,
-        int member,
-        int grantor,
-        boolean isAdmin,
-        @Nullable Boolean inherit,
-        boolean canSet)
+/// @param byGrantor if several roles have granted the membership, the grant of each; else empty.
+///   The other fields then hold the options that any of the grants gives
+public record RoleMembership(int role, int member, int grantor, boolean isAdmin, @Nullable Boolean inherit, boolean canSet, List<RoleMembership> byGrantor)
         implements CatalogObject {
 
     public RoleMembership(int role, int member, int grantor, boolean isAdmin) {
         this(role, member, grantor, isAdmin, null, true);
+    }
+
+    public RoleMembership(int role, int member, int grantor, boolean isAdmin, @Nullable Boolean inherit, boolean canSet) {
+        this(role, member, grantor, isAdmin, inherit, canSet, List.of());
+    }
+
+    /// Returns the membership that one or more grants of the same role to the same member make.
+    public static RoleMembership of(List<RoleMembership> grants) {
+        var first = grants.stream().filter(RoleMembership::isAdmin).findFirst().orElse(grants.getFirst());
+        if (grants.size() == 1) {
+            return first;
+        }
+        @Nullable Boolean inherit = false;
+        if (grants.stream().anyMatch(grant -> Boolean.TRUE.equals(grant.inherit))) {
+            inherit = true;
+        } else if (grants.stream().anyMatch(grant -> grant.inherit == null)) {
+            inherit = null;
+        }
+        return new RoleMembership(first.role, first.member, first.grantor, first.isAdmin, inherit, grants.stream().anyMatch(RoleMembership::canSet), List.copyOf(grants));
+    }
+
+    /// Returns the grant of each grantor.
+    public List<RoleMembership> grants() {
+        return byGrantor.isEmpty() ? List.of(this) : byGrantor;
+    }
+
+    /// Returns whether the grant has an option that PostgreSQL 15 lacks.
+    public boolean isNewer() {
+        return inherit != null || !canSet;
+    }
+
+    void write(CatalogFieldWriter to) {
+        to.number(role).number(member).number(grantor).flag(isAdmin).since(Feature.NEWER_PRIVILEGES)
+            .optional(inherit, CatalogFieldWriter::flag).flag(!canSet).list(byGrantor, (sink, grant) -> grant.write(sink));
+    }
+
+    static RoleMembership read(CatalogFieldReader from) {
+        return new RoleMembership(from.number(), from.number(), from.number(), from.flag(), from.optional(CatalogFieldReader::flag), !from.flag(), from.list(RoleMembership::read));
     }
 
     /// Returns whether the member has the role's privileges without SET ROLE.

@@ -261,7 +261,7 @@ public final class AnalyzeTables {
                 .allMatch(object -> object.expressions().isEmpty())) {
             compute.run();
         } else {
-            work.env().session().identity().runRestricted(table.owner(), compute);
+            work.env().session().identity().runRestricted(table, compute);
         }
         return found.getFirst();
     }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -124,14 +126,28 @@ public final class SessionIdentity implements UserIdentity {
 
     @Override
     public void runRestricted(int role, Runnable work) {
+        runRestricted(role, !isMemberOf(role), work);
+    }
+
+    @Override
+    public void runRestricted(Relation table, Runnable work) {
+        var catalog = context.env.latestCatalog();
+        var user = catalog.role(currentRole());
+        var schema = catalog.namespace(table.namespace());
+        var tables = InheritanceTree.withAncestors(catalog, table);
+        boolean isOwner = tables.stream().anyMatch(one -> isMemberOf(one.owner())) || isMemberOf(BuiltInObjects.DATABASE_OWNER) || (schema != null && isMemberOf(schema.owner()));
+        boolean isMaintainer = user == null || tables.stream().anyMatch(new RolePrivileges(catalog, user)::mayMaintain);
+        runRestricted(table.owner(), isMaintainer && !isOwner, work);
+    }
+
+    private void runRestricted(int role, boolean replacesPath, Runnable work) {
         boolean was = isRestricted;
         boolean wasReplaced = isPathReplaced;
         isRestricted = true;
         try {
             context.settings.runAndRestore(() -> {
                 // The caller's path could make the role's code call the caller's functions.
-                // The database's owner keeps its path, as in PostgreSQL 15.
-                if (!isMemberOf(role) && !isMemberOf(BuiltInObjects.DATABASE_OWNER)) {
+                if (replacesPath) {
                     context.settings.set("search_path", "pg_catalog, pg_temp", true);
                     isPathReplaced = true;
                 }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
@@ -112,7 +114,12 @@ public final class Sessions implements Backends, AutoCloseable {
         return open(login, client, ConnectionSlots.Kind.CLIENT);
     }
 
-    /// Returns the error for a user who is no superuser when only reserved connections are left.
+    private static boolean mayUseReserved(int oid, CatalogView catalog) {
+ var role = catalog.role(oid);
+ return role != null && new RolePrivileges(catalog, role).hasPrivilegesOf(BuiltInObjects.RESERVED_CONNECTIONS);
+ }
+
+ /// Returns the error for a user who is no superuser when only reserved connections are left.
     public static SqlException slotsReserved() {
         return new SqlException(
                 SqlState.TOO_MANY_CONNECTIONS,
@@ -136,7 +143,7 @@ public final class Sessions implements Backends, AutoCloseable {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
             int processId = node << SEQUENCE_BITS | number;
             if (number != 0 && !open.containsKey(processId)) {
-                slots.take(processId, kind, login.isSuperuser());
+                slots.take(processId, kind, login.isSuperuser(), () -> mayUseReserved(role, now));
                 Session session;
                 try {
                     session =

@@ -23,7 +23,7 @@ final class SettingEffects {
                     "client_connection_check_interval",
                     "client_encoding",
                     "client_min_messages",
-                    "cursor_tuple_fraction",
+                    "createrole_self_grant", "cursor_tuple_fraction",
                     "deadlock_timeout",
                     "default_text_search_config",
                     "default_transaction_deferrable",

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectTables {
 
     private static final int UTF8 = 6;
-    private static final int FIRST_MEMBERSHIP = 10_226;
+    
 
     private ObjectTables() {}
 
@@ -72,27 +72,6 @@ final class ObjectTables {
                                 .int4(role.connectionLimit())
                                 .text(role.password())
                                 .value(role.validUntil()));
-            }
-        }
-    }
-
-    static void members(SystemScan request) {
-        // Memberships are stored without an oid, and nothing refers to one.
-        int oid = FIRST_MEMBERSHIP - 1;
-        for (var object : request.catalog().objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
-            oid++;
-            if (object instanceof RoleMembership member
-                    && request.wants(1, member.role())
-                    && request.wants(2, member.member())) {
-                request.add(
-                        new SystemRowBuilder(7)
-                                .oid(member.role())
-                                .oid(member.member())
-                                .oid(member.grantor())
-                                .flag(member.isAdmin())
-                                .oid(oid)
-                                .flag(member.inherits(request.catalog()))
-                                .flag(member.canSet()));
             }
         }
     }

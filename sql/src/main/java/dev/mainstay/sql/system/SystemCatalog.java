@@ -74,7 +74,7 @@ public final class SystemCatalog implements SystemTables {
         addCached(tables, "pg_namespace", ObjectTables::namespaces, "oid", "nspname");
         tables.put("pg_collation", CollationRows::read);
         tables.put("pg_authid", ObjectTables::roles);
-        addCached(tables, "pg_auth_members", ObjectTables::members);
+        addCached(tables, "pg_auth_members", MembershipRows::read);
         tables.put("pg_database", ObjectTables::databases);
         tables.put("pg_tablespace", ObjectTables::tablespaces);
         addCached(tables, "pg_description", ObjectTables::descriptions, "objoid");

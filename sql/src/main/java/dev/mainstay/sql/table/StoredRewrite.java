@@ -123,7 +123,7 @@ public final class StoredRewrite implements TableRewrite {
         context.env()
                 .session()
                 .identity()
-                .runRestricted(table.owner(), () -> build(context, table, index));
+                .runRestricted(table, () -> build(context, table, index));
         if (index.isValid()) {
             var from = TableLayout.prefix(table.storage());
             var newer = context.transaction().tables().newerIndexes;

@@ -172,8 +172,7 @@ final class IndexPhases {
                         show(ddl.context, "index validation: scanning table");
                     }
                     ddl.identity()
-                            .runRestricted(
-                                    table.owner(),
+                            .runRestricted(table,
                                     () -> check.repairSome(ddl.rewriteContext(), table, index));
                 });
             } while (check.advance());
@@ -189,8 +188,7 @@ final class IndexPhases {
         run((ddl, table, copy) -> {
             show(ddl.context, "index validation: scanning table");
             ddl.identity()
-                    .runRestricted(
-                            table.owner(),
+                    .runRestricted(table,
                             () -> ddl.rewrite().checkExclusion(ddl.rewriteContext(), table, copy));
         });
     }

@@ -92,7 +92,7 @@ public final class Reindex {
         ddl.lock(table, TableLockMode.SHARE);
         indexes.forEach(index -> checkUnused(table, index));
         // Index expressions and generated columns may call functions of the table's owner.
-        ddl.identity().runRestricted(table.owner(), () -> build(table, indexes));
+        ddl.identity().runRestricted(table, () -> build(table, indexes));
     }
 
     private void checkUnused(Relation table, Index index) {

@@ -395,10 +395,11 @@ public final class GrantDdl {
             }
         }
         roles.forEach(ddl.permissions()::checkMember);
-        if (!schemas.isEmpty() && statement.action().objtype() == ObjectType.SCHEMA) {
+        var type = statement.action().objtype();
+if (!schemas.isEmpty() && (type == ObjectType.SCHEMA || type == ObjectType.LARGEOBJECT)) {
             throw new SqlException(
                     SqlState.INVALID_GRANT_OPERATION,
-                    "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
+                    "cannot use IN SCHEMA clause when using GRANT/REVOKE ON " + (type == ObjectType.SCHEMA ? "SCHEMAS" : "LARGE OBJECTS"));
         }
         if (roles.isEmpty()) {
             roles.add(ddl.owner());
@@ -420,9 +421,7 @@ public final class GrantDdl {
                     case SEQUENCE -> AclKind.SEQUENCE;
                     case FUNCTION, ROUTINE -> AclKind.FUNCTION;
                     case TYPE -> AclKind.TYPE;
-                    case LARGEOBJECT ->
-                            throw SqlException.unsupported(
-                                    "ALTER DEFAULT PRIVILEGES … ON LARGE OBJECTS");
+                    case LARGEOBJECT -> AclKind.LARGE_OBJECT;
                     default -> AclKind.SCHEMA;
                 };
 

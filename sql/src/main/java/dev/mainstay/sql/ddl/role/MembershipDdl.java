@@ -2,6 +2,14 @@ package dev.mainstay.sql.ddl.role;
 
 import static java.util.Objects.requireNonNullElse;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.statemachine.Feature;
+import java.util.List;
+import java.util.Locale;
+import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.access.RoleGraph;
 import dev.mainstay.sql.ast.RoleStmt.GrantRoleStmt;
 import dev.mainstay.sql.ast.RoleStmt.MembershipOptions;
@@ -15,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// GRANT and REVOKE of roles.
 ///
-/// A role has one membership in another, as in PostgreSQL 15. Later versions keep one for each
-/// grantor, and a member has the options of all of them. So a further grantor only adds options.
+/// As in PostgreSQL 16, each grantor's grant is kept. But a REVOKE that worked in PostgreSQL 15 must
+/// still end the membership, so only grants that name INHERIT or SET follow the later rules: REVOKE
+/// then concerns one grantor, and needs CASCADE if the member has passed the role on.
 public final class MembershipDdl {
 
     private final DdlStatement ddl;
@@ -29,16 +38,14 @@ public final class MembershipDdl {
         for (var granted : statement.grantedRoles()) {
             int role = ddl.role(String.valueOf(granted.privName()));
             new RolePermissions(ddl).checkMembers(role);
-            int grantor = ddl.owner();
-            if (statement.grantor() != null && statement.isGrant()) {
-                grantor = ddl.role(statement.grantor());
-                new RolePermissions(ddl).checkGrantor(grantor);
-            }
+            var named = statement.grantor();
+int grantor = named == null ? ddl.owner() : ddl.role(named);
+if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role); }
             for (var grantee : statement.granteeRoles()) {
                 if (statement.isGrant()) {
                     join(role, ddl.role(grantee), grantor, statement.options());
                 } else {
-                    leave(role, ddl.role(grantee), statement.options());
+                    leave(role, ddl.role(grantee), new Revocation(grantor, named != null, statement.options(), statement.behavior()));
                 }
             }
         }
@@ -48,34 +55,36 @@ public final class MembershipDdl {
         join(role, member, ddl.owner(), options);
     }
 
-    private void join(int role, int member, int grantor, MembershipOptions options) {
-        checkPossible(role, member);
-        var fresh = changed(new RoleMembership(role, member, grantor, false), grantor, options);
-        var known = find(role, member);
-        if (known == null) {
-            ddl.put(fresh);
+    /// Gives the creator of a role the memberships that `createrole_self_grant` asks for.
+    void joinCreator(int role) {
+        var words = NameList.parse(requireNonNullElse(ddl.context.env().setting("createrole_self_grant"), ""));
+        if (words == null || words.isEmpty() || ddl.permissions().isSuperuser()) {
             return;
         }
-        boolean isSameGrantor =
-                known.grantor() == grantor
-                        || (isSuperuser(known.grantor()) && isSuperuser(grantor));
-        var wanted = isSameGrantor ? options : added(known, fresh);
-        if (changed(known, known.grantor(), wanted).equals(known)) {
-            ddl.notice(
-                    "role \"%s\" is already a member of role \"%s\""
-                            .formatted(name(member), name(role)));
-        } else {
-            ddl.put(changed(known, grantor, wanted));
-        }
+        var options = words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+        join(role, ddl.owner(), BuiltInObjects.SUPERUSER, new MembershipOptions(true, false, false));
+        join(role, ddl.owner(), new MembershipOptions(false, options.contains("inherit"), options.contains("set")));
     }
 
-    /// Returns the options that a further grantor's membership adds to the known one.
-    private MembershipOptions added(RoleMembership known, RoleMembership further) {
-        boolean addsInherit = further.inherits(ddl.view()) && !known.inherits(ddl.view());
-        return new MembershipOptions(
-                known.isAdmin() || further.isAdmin(),
-                addsInherit ? Boolean.TRUE : null,
-                known.canSet() || further.canSet());
+    private void join(int role, int member, int grantor, MembershipOptions options) {
+        checkPossible(role, member);
+        var grants = grants(role, member);
+        // Release 0.3 knows one grant of a membership.
+        var known = grants.stream().filter(grant -> isBy(grant, grantor) || !ddl.allows(Feature.NEWER_PRIVILEGES)).findFirst().orElse(null);
+        if (known == null) {
+            grants.add(changed(new RoleMembership(role, member, grantor, false), grantor, options));
+        } else if (changed(known, known.grantor(), options).equals(known)) {
+            ddl.notice("role \"%s\" is already a member of role \"%s\"".formatted(name(member), name(role)));
+            return;
+        } else {
+            grants.set(grants.indexOf(known), changed(known, grantor, options));
+        }
+        ddl.put(RoleMembership.of(grants));
+    }
+
+    /// All superusers count as one grantor.
+    private boolean isBy(RoleMembership grant, int grantor) {
+        return grant.grantor() == grantor || (isSuperuser(grant.grantor()) && isSuperuser(grantor));
     }
 
     private static RoleMembership changed(
@@ -104,23 +113,74 @@ public final class MembershipDdl {
         }
     }
 
-    /// Revokes the named options, or the whole membership if none is named.
-    void leave(int role, int member, MembershipOptions options) {
-        var known = find(role, member);
-        if (known == null) {
-            ddl.warn(
-                    SqlState.WARNING,
-                    "role \"%s\" is not a member of role \"%s\""
-                            .formatted(name(member), name(role)));
-        } else if (options.equals(MembershipOptions.NONE)) {
-            ddl.drop(known);
-        } else {
-            ddl.put(changed(known, known.grantor(), options));
+    /// @param isNamed whether GRANTED BY names the grantor
+    /// @param options the options to revoke; none for the grants themselves
+    private record Revocation(int grantor, boolean isNamed, MembershipOptions options, DropBehavior behavior) {}
+
+    void leave(int role, int member) {
+        leave(role, member, new Revocation(ddl.owner(), false, MembershipOptions.NONE, DropBehavior.RESTRICT));
+    }
+
+    private void leave(int role, int member, Revocation revocation) {
+        var grants = grants(role, member);
+        var own = grants.stream().filter(grant -> isBy(grant, revocation.grantor)).toList();
+        boolean isOfOneGrantor = grants.stream().anyMatch(RoleMembership::isNewer) ? revocation.isNamed || !own.isEmpty() : revocation.isNamed && !own.isEmpty();
+        var revoked = isOfOneGrantor ? own : grants;
+        if (revoked.isEmpty()) {
+            var message = grants.isEmpty() ? "role \"%s\" is not a member of role \"%s\"".formatted(name(member), name(role))
+                : "role \"%s\" has not been granted membership in role \"%s\" by role \"%s\"".formatted(name(member), name(role), name(revocation.grantor));
+            ddl.warn(SqlState.WARNING, message);
+            return;
+        }
+        var left = new ArrayList<RoleMembership>();
+        for (var grant : grants) {
+            if (!revoked.contains(grant)) {
+                left.add(grant);
+            } else if (!revocation.options.equals(MembershipOptions.NONE)) {
+                left.add(changed(grant, grant.grantor(), revocation.options));
+            }
+        }
+        if (replace(grants, left)) {
+            revokeDependents(role, member, revocation.behavior);
         }
     }
 
-    private @Nullable RoleMembership find(int role, int member) {
-        return (RoleMembership) ddl.view().object(new RoleMembership(role, member, 0, false).key());
+    /// Stores what is left of a membership, and returns whether the member has lost ADMIN.
+    private boolean replace(List<RoleMembership> before, List<RoleMembership> left) {
+        var old = RoleMembership.of(before);
+        if (left.isEmpty()) {
+            ddl.drop(old);
+        } else {
+            ddl.put(RoleMembership.of(left));
+        }
+        return old.isAdmin() && left.stream().noneMatch(RoleMembership::isAdmin) && !isSuperuser(old.member());
+    }
+
+    /// Handles the grants of a role by a member that has lost its ADMIN option.
+    private void revokeDependents(int role, int admin, DropBehavior behavior) {
+        var grantors = new ArrayDeque<>(List.of(admin));
+        while (!grantors.isEmpty()) {
+            int grantor = grantors.pop();
+            for (var object : List.copyOf(ddl.view().objects(CatalogPrefix.ROLE_MEMBERSHIP))) {
+                var membership = (RoleMembership) object;
+                var left = membership.grants().stream().filter(grant -> grant.role() != role || grant.grantor() != grantor).toList();
+                if (left.size() == membership.grants().size()) {
+                    continue;
+                }
+                if (behavior == DropBehavior.CASCADE) {
+                    if (replace(membership.grants(), left)) {
+                        grantors.add(membership.member());
+                    }
+                } else if (membership.grants().stream().anyMatch(grant -> grant.isNewer() && !left.contains(grant))) {
+                    throw SqlErrors.stillDependedOn("dependent privileges exist").withHint("Use CASCADE to revoke them too.");
+                }
+            }
+        }
+    }
+
+    /// Returns a list of a membership's grants that the caller may change.
+    private List<RoleMembership> grants(int role, int member) {
+        return ddl.view().object(new RoleMembership(role, member, 0, false).key()) instanceof RoleMembership known ? new ArrayList<>(known.grants()) : new ArrayList<>();
     }
 
     private boolean isSuperuser(int oid) {

@@ -83,7 +83,7 @@ public final class RoleDdl {
                     member(made, option.defname(), ddl.role(other));
                 }
             }
-        }
+        } memberships.joinCreator(made.oid());
     }
 
     public static void checkNotReserved(String name) {
@@ -173,10 +173,7 @@ public final class RoleDdl {
                     if (statement.action() > 0) {
                         memberships.join(role.oid(), ddl.role(other), MembershipOptions.NONE);
                     } else {
-                        memberships.leave(role.oid(), ddl.role(other), MembershipOptions.NONE);
-                    }
-                }
-                return;
+                        memberships.leave(role.oid(), ddl.role(other)); } } return;
             }
         }
         ddl.put(changed(role, DefinitionOptions.byName(statement.options())));

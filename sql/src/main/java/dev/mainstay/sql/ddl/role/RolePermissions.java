@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.role;
 
+import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
@@ -108,8 +109,10 @@ public final class RolePermissions {
         }
     }
 
-    void checkGrantor(int grantor) {
-        checkSuperuser(grantor != user.oid(), " to set grantor");
+    /// Checks that the current role may grant a role in the name of `grantor`.
+    void checkGrantor(int grantor, int role) {
+        boolean isOwnAdmin = ddl.permissions().hasPrivilegesOf(grantor) && ddl.view().object(new RoleMembership(role, grantor, 0, false).key()) instanceof RoleMembership membership && membership.isAdmin();
+        checkSuperuser(grantor != user.oid() && !isOwnAdmin, " to set grantor");
     }
 
     public void checkReassign(List<RoleSpec> from, int to) {
