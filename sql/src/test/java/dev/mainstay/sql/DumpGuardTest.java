@@ -65,6 +65,26 @@ class DumpGuardTest {
     }
 
     @Test
+    void newerReplicationOptions_failTheDump() {
+        var queries =
+                List.of(
+                        "SELECT p.tableoid, p.oid, p.pubname, 1 FROM pg_publication p",
+                        "SELECT s.tableoid, s.oid, s.subname,\n1 FROM pg_subscription s");
+        ask(
+                "create publication p; create subscription s connection '' publication p with"
+                        + " (connect = false)");
+        queries.forEach(this::ask);
+
+        ask(
+                "alter publication p set (publish_generated_columns = stored); alter subscription s"
+                        + " set (origin = none)");
+        var client = new TextClient();
+        try (var session = server.open(client)) {
+            queries.forEach(query -> assertThat(client.ask(session, query)).contains("! 0A000"));
+        }
+    }
+
+    @Test
     void aMembership_isNamed_ifItsOptionsAreNotTheDefaults() {
         ask("create role a; create role b; grant a to b with inherit true");
         assertThat(warningsFor("nightly", "15", MEMBERSHIPS)).isEmpty();

@@ -179,15 +179,16 @@ public enum Feature {
 
     /// Every member that is elected waits for the read leases of the leader before.
     READ_LEASES(4, "ha.read_leases"),
-    /// Every member obeys the stored `max_connections`, and the two numbers of reserved connections.
+    /// Every member obeys the stored `max_connections`, and the two numbers of reserved
+    /// connections.
     CONNECTION_LIMITS(4, "a limit on connections"),
 
     /// The setting `transaction_timeout`, where it is stored.
     TRANSACTION_TIMEOUT(4, "a stored transaction_timeout"),
 
     /// The privilege MAINTAIN, the options INHERIT and SET and the several grantors of a role
-/// membership, default privileges on large objects, and the predefined
-    /// roles of PostgreSQL 16 to 18.
+    /// membership, default privileges on large objects, and the predefined roles of PostgreSQL 16
+    /// to 18.
     NEWER_PRIVILEGES(4, "a privilege or predefined role of PostgreSQL 16 or later"),
 
     /// A load stores the rows of a table without a primary key under the keys that one would give

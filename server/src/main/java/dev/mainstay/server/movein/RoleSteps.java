@@ -42,8 +42,10 @@ final class RoleSteps {
             SELECT pg_get_userbyid(roleid), pg_get_userbyid(member), concat_ws(', ',
                 CASE WHEN bool_or(admin_option) THEN 'ADMIN OPTION' END,
                 'INHERIT ' || bool_or((to_jsonb(m) ->> 'inherit_option')::boolean),
-                'SET ' || bool_or((to_jsonb(m) ->> 'set_option')::boolean))
-            FROM pg_auth_members m GROUP BY 1, 2 ORDER BY 1, 2
+                'SET ' || bool_or((to_jsonb(m) ->> 'set_option')::boolean)),
+                CASE WHEN grantor <> 10 AND to_jsonb(m) ->> 'set_option' IS NOT NULL
+                    THEN pg_get_userbyid(grantor) ELSE '' END
+            FROM pg_auth_members m GROUP BY 1, 2, 4 ORDER BY 1, 2, 4
             """;
 
     private static final String SETTINGS =
@@ -133,7 +135,10 @@ final class RoleSteps {
             }
             var options = row.get(2).isEmpty() ? "" : " WITH " + row.get(2);
             var grant = "GRANT " + identifier(role) + " TO " + identifier(member) + options;
-            steps.add(new SchemaStep("MEMBERSHIP", "of " + member + " in " + role, grant, true));
+            var by = row.get(3).isEmpty() ? "" : " GRANTED BY " + identifier(row.get(3));
+            steps.add(
+                    new SchemaStep(
+                            "MEMBERSHIP", "of " + member + " in " + role + by, grant + by, true));
         }
     }
 

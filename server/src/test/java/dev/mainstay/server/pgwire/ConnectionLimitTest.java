@@ -28,10 +28,14 @@ class ConnectionLimitTest {
     void reservedConnections_areForTheMembersOfThePredefinedRole() throws Exception {
         try (var server = PgPort.open("127.0.0.1", 0, DevServer.sessions(5), (_, _, _) -> {});
                 var admin = connect(server)) {
-            answer(admin, "create role app login; create role ops login in role pg_use_reserved_connections");
+            answer(
+                    admin,
+                    "create role app login; create role ops login in role"
+                            + " pg_use_reserved_connections");
             answer(admin, "alter system set reserved_connections = 1");
 
-            assertThatThrownBy(() -> connect(server, "app")).hasMessageContaining("pg_use_reserved_connections");
+            assertThatThrownBy(() -> connect(server, "app"))
+                    .hasMessageContaining("pg_use_reserved_connections");
             try (var _ = connect(server, "ops")) {
                 assertThatThrownBy(() -> connect(server, "ops")).hasMessageContaining("superuser");
             }

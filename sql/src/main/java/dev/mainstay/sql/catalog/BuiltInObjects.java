@@ -39,7 +39,7 @@ public final class BuiltInObjects {
 
     public static final int RESERVED_CONNECTIONS = 4550;
 
-/// The predefined roles of PostgreSQL 16 to 18, which builds up to 0.3 lack.
+    /// The predefined roles of PostgreSQL 16 to 18, which builds up to 0.3 lack.
     private static final Map<Integer, String> NEWER_ROLES =
             Map.of(
                     MAINTAINERS,

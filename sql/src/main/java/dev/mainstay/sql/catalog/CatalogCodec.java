@@ -1,8 +1,8 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.lock.DatabaseKeys;
@@ -72,7 +72,8 @@ public final class CatalogCodec {
             case DefaultGrants g ->
                     to.number(g.role())
                             .number(g.namespace())
-                            .letter(g.letter()).uses(Feature.NEWER_PRIVILEGES, g.kind() == AclKind.LARGE_OBJECT)
+                            .letter(g.letter())
+                            .uses(Feature.NEWER_PRIVILEGES, g.kind() == AclKind.LARGE_OBJECT)
                             .list(g.list(), CatalogCodec::grant);
             case RoleMembership membership -> membership.write(to);
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
@@ -135,8 +136,7 @@ public final class CatalogCodec {
                             from.number(),
                             DefaultGrants.kindOf(from.letter()),
                             from.list(CatalogCodec::grant));
-            case CatalogPrefix.ROLE_MEMBERSHIP ->
-                    RoleMembership.read(from);
+            case CatalogPrefix.ROLE_MEMBERSHIP -> RoleMembership.read(from);
             case CatalogPrefix.ROLE_SETTINGS ->
                     new RoleSettings(from.number(), from.number(), from.texts());
             case CatalogPrefix.STATISTICS -> StatisticsCodec.read(from, false);
@@ -163,7 +163,11 @@ public final class CatalogCodec {
         values.keySet()
                 .forEach(name -> to.uses(Feature.READ_LEASES, name.startsWith("ha.read_leases")));
         to.uses(Feature.ARCHIVE_VERIFICATION, values.containsKey("ha.archive_verify_interval"));
-        for (var limit : List.of("max_connections", "reserved_connections", "superuser_reserved_connections")) {
+        for (var limit :
+                List.of(
+                        "max_connections",
+                        "reserved_connections",
+                        "superuser_reserved_connections")) {
             values.keySet()
                     .forEach(name -> to.uses(Feature.CONNECTION_LIMITS, name.startsWith(limit)));
         }
@@ -177,8 +181,10 @@ public final class CatalogCodec {
                         to.uses(
                                 Feature.NEWER_SQL,
                                 name.toLowerCase(Locale.ROOT).startsWith("ha.postgres_version")));
-        to.uses(Feature.NEWER_PRIVILEGES, values.keySet().stream().anyMatch("createrole_self_grant"::equalsIgnoreCase));
-return to.texts(values);
+        to.uses(
+                Feature.NEWER_PRIVILEGES,
+                values.keySet().stream().anyMatch("createrole_self_grant"::equalsIgnoreCase));
+        return to.texts(values);
     }
 
     static void grant(CatalogFieldWriter to, Grants.Grant grant) {

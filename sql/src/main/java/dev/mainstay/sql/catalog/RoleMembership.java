@@ -1,9 +1,9 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.Feature;
-import java.util.List;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Makes `member` a member of `role`, WITH ADMIN OPTION if `isAdmin`.
@@ -12,20 +12,37 @@ import org.jspecify.annotations.Nullable;
 /// @param canSet the option SET, which allows SET ROLE
 /// @param byGrantor if several roles have granted the membership, the grant of each; else empty.
 ///   The other fields then hold the options that any of the grants gives
-public record RoleMembership(int role, int member, int grantor, boolean isAdmin, @Nullable Boolean inherit, boolean canSet, List<RoleMembership> byGrantor)
+public record RoleMembership(
+        int role,
+        int member,
+        int grantor,
+        boolean isAdmin,
+        @Nullable Boolean inherit,
+        boolean canSet,
+        List<RoleMembership> byGrantor)
         implements CatalogObject {
 
     public RoleMembership(int role, int member, int grantor, boolean isAdmin) {
         this(role, member, grantor, isAdmin, null, true);
     }
 
-    public RoleMembership(int role, int member, int grantor, boolean isAdmin, @Nullable Boolean inherit, boolean canSet) {
+    public RoleMembership(
+            int role,
+            int member,
+            int grantor,
+            boolean isAdmin,
+            @Nullable Boolean inherit,
+            boolean canSet) {
         this(role, member, grantor, isAdmin, inherit, canSet, List.of());
     }
 
     /// Returns the membership that one or more grants of the same role to the same member make.
     public static RoleMembership of(List<RoleMembership> grants) {
-        var first = grants.stream().filter(RoleMembership::isAdmin).findFirst().orElse(grants.getFirst());
+        var first =
+                grants.stream()
+                        .filter(RoleMembership::isAdmin)
+                        .findFirst()
+                        .orElse(grants.getFirst());
         if (grants.size() == 1) {
             return first;
         }
@@ -35,7 +52,14 @@ public record RoleMembership(int role, int member, int grantor, boolean isAdmin,
         } else if (grants.stream().anyMatch(grant -> grant.inherit == null)) {
             inherit = null;
         }
-        return new RoleMembership(first.role, first.member, first.grantor, first.isAdmin, inherit, grants.stream().anyMatch(RoleMembership::canSet), List.copyOf(grants));
+        return new RoleMembership(
+                first.role,
+                first.member,
+                first.grantor,
+                first.isAdmin,
+                inherit,
+                grants.stream().anyMatch(RoleMembership::canSet),
+                List.copyOf(grants));
     }
 
     /// Returns the grant of each grantor.
@@ -49,12 +73,25 @@ public record RoleMembership(int role, int member, int grantor, boolean isAdmin,
     }
 
     void write(CatalogFieldWriter to) {
-        to.number(role).number(member).number(grantor).flag(isAdmin).since(Feature.NEWER_PRIVILEGES)
-            .optional(inherit, CatalogFieldWriter::flag).flag(!canSet).list(byGrantor, (sink, grant) -> grant.write(sink));
+        to.number(role)
+                .number(member)
+                .number(grantor)
+                .flag(isAdmin)
+                .since(Feature.NEWER_PRIVILEGES)
+                .optional(inherit, CatalogFieldWriter::flag)
+                .flag(!canSet)
+                .list(byGrantor, (sink, grant) -> grant.write(sink));
     }
 
     static RoleMembership read(CatalogFieldReader from) {
-        return new RoleMembership(from.number(), from.number(), from.number(), from.flag(), from.optional(CatalogFieldReader::flag), !from.flag(), from.list(RoleMembership::read));
+        return new RoleMembership(
+                from.number(),
+                from.number(),
+                from.number(),
+                from.flag(),
+                from.optional(CatalogFieldReader::flag),
+                !from.flag(),
+                from.list(RoleMembership::read));
     }
 
     /// Returns whether the member has the role's privileges without SET ROLE.

@@ -2,17 +2,15 @@ package dev.mainstay.sql.largeobject;
 
 import static dev.mainstay.sql.largeobject.LargeObjectKeys.PAGE_BYTES;
 
-import dev.mainstay.sql.kind.AclKind;
-import java.util.Comparator;
-import dev.mainstay.sql.catalog.DefaultGrants;
-import dev.mainstay.sql.catalog.Grants;
-import java.util.List;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.largeobject.LargeObjectKeys.Kind;
 import dev.mainstay.sql.txn.RetainedRanges;
 import dev.mainstay.sql.txn.Transaction;
@@ -22,6 +20,8 @@ import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.statemachine.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Creates, changes and deletes the large objects of a transaction's database.
@@ -50,7 +50,8 @@ public final class LargeObjectWriter {
         return (int) (FIRST_OID + number % ((1L << Integer.SIZE) - FIRST_OID));
     }
 
-    /// Creates an empty object with its owner's default privileges. Returns false if the oid is taken.
+    /// Creates an empty object with its owner's default privileges. Returns false if the oid is
+    /// taken.
     boolean create(int oid, int owner, CatalogView catalog) {
         transaction.store().require(Feature.LARGE_OBJECTS);
         keepRole(owner, catalog);
@@ -59,10 +60,24 @@ public final class LargeObjectWriter {
             return false;
         }
         transaction.readSet().expectAbsent(key);
-        var defaults = (DefaultGrants) catalog.object(new DefaultGrants(owner, 0, AclKind.LARGE_OBJECT, List.of()).key());
-var acl = defaults == null ? null : defaults.list().stream().sorted(Comparator.comparing(Grants.Grant::grantee, Integer::compareUnsigned)).toList();
-if (acl != null) { acl.stream().filter(grant -> grant.grantee() != 0).forEach(grant -> keepRole(grant.grantee(), catalog)); }
-put(new LargeObject(oid, owner, 0, acl));
+        var defaults =
+                (DefaultGrants)
+                        catalog.object(
+                                new DefaultGrants(owner, 0, AclKind.LARGE_OBJECT, List.of()).key());
+        var acl =
+                defaults == null
+                        ? null
+                        : defaults.list().stream()
+                                .sorted(
+                                        Comparator.comparing(
+                                                Grants.Grant::grantee, Integer::compareUnsigned))
+                                .toList();
+        if (acl != null) {
+            acl.stream()
+                    .filter(grant -> grant.grantee() != 0)
+                    .forEach(grant -> keepRole(grant.grantee(), catalog));
+        }
+        put(new LargeObject(oid, owner, 0, acl));
         return true;
     }
 

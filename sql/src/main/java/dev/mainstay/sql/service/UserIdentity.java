@@ -26,12 +26,12 @@ public interface UserIdentity {
 
     /// Like [#runAs], as a security-restricted operation: for code that the statement's user did
     /// not ask to run. The work can leave nothing behind in the session. Unless the current role
-    /// has the privileges of `role`, the search path is `pg_catalog, pg_temp`
-    /// meanwhile.
+    /// has the privileges of `role`, the search path is `pg_catalog, pg_temp` meanwhile.
     void runRestricted(int role, Runnable work);
 
-    /// Runs restricted work as a table's owner. The search path is replaced only if the current role
-    /// may be acting by the privilege MAINTAIN, so all that PostgreSQL 15 allows keeps its path.
+    /// Runs restricted work as a table's owner. The search path is replaced only if the current
+    /// role may be acting by the privilege MAINTAIN, so all that PostgreSQL 15 allows keeps its
+    /// path.
     void runRestricted(Relation table, Runnable work);
 
     /// Throws 42501 inside [#runRestricted].

@@ -1,19 +1,20 @@
 package dev.mainstay.sql.session;
 
-import java.util.function.BooleanSupplier;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SettingRules;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Counts a node's sessions against `max_connections`. Thread-safe.
 ///
 /// As in PostgreSQL, the last `superuser_reserved_connections` slots are for superusers, the
-/// `reserved_connections` before them also for `pg_use_reserved_connections`, and replication connections have slots of their own. The node's own work and the console need no
-/// slot, so no number of clients can stop them. A lower limit ends no session.
+/// `reserved_connections` before them also for `pg_use_reserved_connections`, and replication
+/// connections have slots of their own. The node's own work and the console need no slot, so no
+/// number of clients can stop them. A lower limit ends no session.
 public final class ConnectionSlots {
 
     public enum Kind {
@@ -43,7 +44,8 @@ public final class ConnectionSlots {
     }
 
     /// Throws 53300 if no slot is left for this session.
-    synchronized void take(int processId, Kind kind, boolean isSuperuser, BooleanSupplier mayUseReserved) {
+    synchronized void take(
+            int processId, Kind kind, boolean isSuperuser, BooleanSupplier mayUseReserved) {
         if (kind == Kind.INTERNAL) {
             return;
         }
@@ -57,10 +59,16 @@ public final class ConnectionSlots {
         if (kind == Kind.CLIENT && !isSuperuser && taken.size() >= limit - reserved) {
             throw Sessions.slotsReserved();
         }
-long forMembers = SettingRules.number("reserved_connections", systemValues.get());
-if (kind == Kind.CLIENT && !isSuperuser && taken.size() >= limit - reserved - forMembers && !mayUseReserved.getAsBoolean()) {
- throw new SqlException(SqlState.TOO_MANY_CONNECTIONS, "remaining connection slots are reserved for roles with privileges of the \"pg_use_reserved_connections\" role");
-}
+        long forMembers = SettingRules.number("reserved_connections", systemValues.get());
+        if (kind == Kind.CLIENT
+                && !isSuperuser
+                && taken.size() >= limit - reserved - forMembers
+                && !mayUseReserved.getAsBoolean()) {
+            throw new SqlException(
+                    SqlState.TOO_MANY_CONNECTIONS,
+                    "remaining connection slots are reserved for roles with privileges of the"
+                            + " \"pg_use_reserved_connections\" role");
+        }
         taken.add(processId);
     }
 

@@ -50,6 +50,11 @@ final class DumpGuard {
     /// The start of pg_dumpall's query for memberships.
     private static final String MEMBERSHIPS = "SELECT ur.rolname AS role, um.rolname AS member, ";
 
+    /// The starts of pg_dump's queries for publications and for subscriptions.
+    private static final String PUBLICATIONS = "SELECT p.tableoid, p.oid, p.pubname, ";
+
+    private static final String SUBSCRIPTIONS = "SELECT s.tableoid, s.oid, s.subname,\n";
+
     private static final String HINT =
             "Dump with the programs of PostgreSQL 18 and PGOPTIONS='-c ha.postgres_version=18'.";
 
@@ -76,6 +81,14 @@ final class DumpGuard {
             warn(DumpLosses::ofRoles);
         } else if (query.startsWith(COLUMNS) && isAt15()) {
             checkObjects(query);
+        } else if (query.startsWith(PUBLICATIONS) && isAt15()) {
+            refuse(
+                    DumpLosses.changedPublications(
+                            context.node.currentCatalog(context.databaseOid)));
+        } else if (query.startsWith(SUBSCRIPTIONS) && isAt15()) {
+            refuse(
+                    DumpLosses.changedSubscriptions(
+                            context.node.currentCatalog(context.databaseOid)));
         }
     }
 
@@ -116,7 +129,10 @@ final class DumpGuard {
                 dumped.add(relation);
             }
         }
-        var changed = DumpLosses.changedObjects(catalog, dumped);
+        refuse(DumpLosses.changedObjects(catalog, dumped));
+    }
+
+    private static void refuse(List<String> changed) {
         if (!changed.isEmpty()) {
             throw SqlErrors.notSupported(
                             "a dump in the shape of PostgreSQL 15 cannot hold "

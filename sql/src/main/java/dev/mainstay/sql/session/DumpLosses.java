@@ -8,8 +8,10 @@ import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
+import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
@@ -36,6 +38,30 @@ final class DumpLosses {
                             changed.add(
                                     "temporal key %s of table %s"
                                             .formatted(index.name(), table.name())));
+        }
+        return changed;
+    }
+
+    static List<String> changedPublications(CatalogView catalog) {
+        return Publication.all(catalog).stream()
+                .filter(Publication::hasGenerated)
+                .map(one ->
+                        "publish_generated_columns of publication "
+                                + IdentifierQuoting.quote(one.name()))
+                .toList();
+    }
+
+    static List<String> changedSubscriptions(CatalogView catalog) {
+        var changed = new ArrayList<String>();
+        for (var one : Subscription.all(catalog)) {
+            var newer = one.newer();
+            if (one.database() == catalog.databaseOid()
+                    && (newer.isLocalOnly()
+                            || newer.isFailover()
+                            || newer.runsAsTableOwner()
+                            || Boolean.FALSE.equals(newer.requiresPassword()))) {
+                changed.add("the options of subscription " + IdentifierQuoting.quote(one.name()));
+            }
         }
         return changed;
     }
@@ -77,6 +103,15 @@ final class DumpLosses {
                                         IdentifierQuoting.quote(member.name()),
                                         inherits,
                                         membership.canSet()));
+            }
+            if (!membership.byGrantor().isEmpty()
+                    && membership.grants().stream().anyMatch(RoleMembership::isNewer)) {
+                warnings.add(
+                        "a dump of the roles names only one grantor of %s to %s"
+                                .formatted(
+                                        IdentifierQuoting.quote(
+                                                catalog.requireRole(membership.role()).name()),
+                                        IdentifierQuoting.quote(member.name())));
             }
         }
         return warnings;

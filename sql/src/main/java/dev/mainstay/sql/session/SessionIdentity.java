@@ -1,11 +1,11 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.InheritanceTree;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.service.UserIdentity;
 import dev.mainstay.sql.setting.SettingList;
@@ -135,8 +135,13 @@ public final class SessionIdentity implements UserIdentity {
         var user = catalog.role(currentRole());
         var schema = catalog.namespace(table.namespace());
         var tables = InheritanceTree.withAncestors(catalog, table);
-        boolean isOwner = tables.stream().anyMatch(one -> isMemberOf(one.owner())) || isMemberOf(BuiltInObjects.DATABASE_OWNER) || (schema != null && isMemberOf(schema.owner()));
-        boolean isMaintainer = user == null || tables.stream().anyMatch(new RolePrivileges(catalog, user)::mayMaintain);
+        boolean isOwner =
+                tables.stream().anyMatch(one -> isMemberOf(one.owner()))
+                        || isMemberOf(BuiltInObjects.DATABASE_OWNER)
+                        || (schema != null && isMemberOf(schema.owner()));
+        boolean isMaintainer =
+                user == null
+                        || tables.stream().anyMatch(new RolePrivileges(catalog, user)::mayMaintain);
         runRestricted(table.owner(), isMaintainer && !isOwner, work);
     }
 

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -115,11 +115,13 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     private static boolean mayUseReserved(int oid, CatalogView catalog) {
- var role = catalog.role(oid);
- return role != null && new RolePrivileges(catalog, role).hasPrivilegesOf(BuiltInObjects.RESERVED_CONNECTIONS);
- }
+        var role = catalog.role(oid);
+        return role != null
+                && new RolePrivileges(catalog, role)
+                        .hasPrivilegesOf(BuiltInObjects.RESERVED_CONNECTIONS);
+    }
 
- /// Returns the error for a user who is no superuser when only reserved connections are left.
+    /// Returns the error for a user who is no superuser when only reserved connections are left.
     public static SqlException slotsReserved() {
         return new SqlException(
                 SqlState.TOO_MANY_CONNECTIONS,

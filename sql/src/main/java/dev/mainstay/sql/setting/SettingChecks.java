@@ -31,7 +31,7 @@ final class SettingChecks {
             case "application_name", "cluster_name" -> printable(value);
             case "search_path" -> list(name, value);
             case "createrole_self_grant" -> selfGrant(name, value);
-case "default_with_oids" -> withoutOids(value);
+            case "default_with_oids" -> withoutOids(value);
             case "default_tablespace" -> tablespace(name, value);
             case "default_table_access_method" -> accessMethod(name, value);
             case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> locale(name, value);
@@ -71,12 +71,14 @@ case "default_with_oids" -> withoutOids(value);
     }
 
     private static String selfGrant(String name, String value) {
- var words = NameList.parse(value);
- if (words == null || !words.stream().allMatch(word -> word.matches("(?i)set|inherit"))) { throw SettingValueParser.invalidValue(name, value); }
- return value;
- }
+        var words = NameList.parse(value);
+        if (words == null || !words.stream().allMatch(word -> word.matches("(?i)set|inherit"))) {
+            throw SettingValueParser.invalidValue(name, value);
+        }
+        return value;
+    }
 
- private static String encoding(String name, String value) {
+    private static String encoding(String name, String value) {
         var canonical = ClientEncodings.canonical(value);
         if (canonical == null) {
             throw SettingValueParser.invalidValue(name, value);

@@ -72,7 +72,9 @@ public final class SettingList {
                     "max_connections",
                     "max_replication_slots",
                     "max_slot_wal_keep_size",
-                    "recovery_min_apply_delay", "reserved_connections", "superuser_reserved_connections",
+                    "recovery_min_apply_delay",
+                    "reserved_connections",
+                    "superuser_reserved_connections",
                     "synchronous_standby_names",
                     "wal_receiver_timeout",
                     "wal_retrieve_retry_interval");

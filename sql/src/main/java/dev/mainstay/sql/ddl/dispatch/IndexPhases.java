@@ -172,7 +172,8 @@ final class IndexPhases {
                         show(ddl.context, "index validation: scanning table");
                     }
                     ddl.identity()
-                            .runRestricted(table,
+                            .runRestricted(
+                                    table,
                                     () -> check.repairSome(ddl.rewriteContext(), table, index));
                 });
             } while (check.advance());
@@ -188,7 +189,8 @@ final class IndexPhases {
         run((ddl, table, copy) -> {
             show(ddl.context, "index validation: scanning table");
             ddl.identity()
-                    .runRestricted(table,
+                    .runRestricted(
+                            table,
                             () -> ddl.rewrite().checkExclusion(ddl.rewriteContext(), table, copy));
         });
     }

@@ -396,10 +396,11 @@ public final class GrantDdl {
         }
         roles.forEach(ddl.permissions()::checkMember);
         var type = statement.action().objtype();
-if (!schemas.isEmpty() && (type == ObjectType.SCHEMA || type == ObjectType.LARGEOBJECT)) {
+        if (!schemas.isEmpty() && (type == ObjectType.SCHEMA || type == ObjectType.LARGEOBJECT)) {
             throw new SqlException(
                     SqlState.INVALID_GRANT_OPERATION,
-                    "cannot use IN SCHEMA clause when using GRANT/REVOKE ON " + (type == ObjectType.SCHEMA ? "SCHEMAS" : "LARGE OBJECTS"));
+                    "cannot use IN SCHEMA clause when using GRANT/REVOKE ON "
+                            + (type == ObjectType.SCHEMA ? "SCHEMAS" : "LARGE OBJECTS"));
         }
         if (roles.isEmpty()) {
             roles.add(ddl.owner());

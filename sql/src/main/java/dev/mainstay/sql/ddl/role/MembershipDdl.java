@@ -2,15 +2,8 @@ package dev.mainstay.sql.ddl.role;
 
 import static java.util.Objects.requireNonNullElse;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import dev.mainstay.statemachine.mvcc.CatalogPrefix;
-import dev.mainstay.sql.ast.DropBehavior;
-import dev.mainstay.statemachine.Feature;
-import java.util.List;
-import java.util.Locale;
-import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.access.RoleGraph;
+import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.RoleStmt.GrantRoleStmt;
 import dev.mainstay.sql.ast.RoleStmt.MembershipOptions;
 import dev.mainstay.sql.catalog.BuiltInObjects;
@@ -19,13 +12,19 @@ import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import org.jspecify.annotations.Nullable;
+import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.statemachine.Feature;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 
 /// GRANT and REVOKE of roles.
 ///
-/// As in PostgreSQL 16, each grantor's grant is kept. But a REVOKE that worked in PostgreSQL 15 must
-/// still end the membership, so only grants that name INHERIT or SET follow the later rules: REVOKE
-/// then concerns one grantor, and needs CASCADE if the member has passed the role on.
+/// As in PostgreSQL 16, each grantor's grant is kept. But a REVOKE that worked in PostgreSQL 15
+/// must still end the membership, so only grants that name INHERIT or SET follow the later rules:
+/// REVOKE then concerns one grantor, and needs CASCADE if the member has passed the role on.
 public final class MembershipDdl {
 
     private final DdlStatement ddl;
@@ -39,13 +38,22 @@ public final class MembershipDdl {
             int role = ddl.role(String.valueOf(granted.privName()));
             new RolePermissions(ddl).checkMembers(role);
             var named = statement.grantor();
-int grantor = named == null ? ddl.owner() : ddl.role(named);
-if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role); }
+            int grantor = named == null ? ddl.owner() : ddl.role(named);
+            if (statement.isGrant()) {
+                new RolePermissions(ddl).checkGrantor(grantor, role);
+            }
             for (var grantee : statement.granteeRoles()) {
                 if (statement.isGrant()) {
                     join(role, ddl.role(grantee), grantor, statement.options());
                 } else {
-                    leave(role, ddl.role(grantee), new Revocation(grantor, named != null, statement.options(), statement.behavior()));
+                    leave(
+                            role,
+                            ddl.role(grantee),
+                            new Revocation(
+                                    grantor,
+                                    named != null,
+                                    statement.options(),
+                                    statement.behavior()));
                 }
             }
         }
@@ -57,24 +65,40 @@ if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role);
 
     /// Gives the creator of a role the memberships that `createrole_self_grant` asks for.
     void joinCreator(int role) {
-        var words = NameList.parse(requireNonNullElse(ddl.context.env().setting("createrole_self_grant"), ""));
+        var words =
+                NameList.parse(
+                        requireNonNullElse(ddl.context.env().setting("createrole_self_grant"), ""));
         if (words == null || words.isEmpty() || ddl.permissions().isSuperuser()) {
             return;
         }
         var options = words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
-        join(role, ddl.owner(), BuiltInObjects.SUPERUSER, new MembershipOptions(true, false, false));
-        join(role, ddl.owner(), new MembershipOptions(false, options.contains("inherit"), options.contains("set")));
+        join(
+                role,
+                ddl.owner(),
+                BuiltInObjects.SUPERUSER,
+                new MembershipOptions(true, false, false));
+        join(
+                role,
+                ddl.owner(),
+                new MembershipOptions(false, options.contains("inherit"), options.contains("set")));
     }
 
     private void join(int role, int member, int grantor, MembershipOptions options) {
         checkPossible(role, member);
         var grants = grants(role, member);
         // Release 0.3 knows one grant of a membership.
-        var known = grants.stream().filter(grant -> isBy(grant, grantor) || !ddl.allows(Feature.NEWER_PRIVILEGES)).findFirst().orElse(null);
+        var known =
+                grants.stream()
+                        .filter(grant ->
+                                isBy(grant, grantor) || !ddl.allows(Feature.NEWER_PRIVILEGES))
+                        .findFirst()
+                        .orElse(null);
         if (known == null) {
             grants.add(changed(new RoleMembership(role, member, grantor, false), grantor, options));
         } else if (changed(known, known.grantor(), options).equals(known)) {
-            ddl.notice("role \"%s\" is already a member of role \"%s\"".formatted(name(member), name(role)));
+            ddl.notice(
+                    "role \"%s\" is already a member of role \"%s\""
+                            .formatted(name(member), name(role)));
             return;
         } else {
             grants.set(grants.indexOf(known), changed(known, grantor, options));
@@ -115,20 +139,31 @@ if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role);
 
     /// @param isNamed whether GRANTED BY names the grantor
     /// @param options the options to revoke; none for the grants themselves
-    private record Revocation(int grantor, boolean isNamed, MembershipOptions options, DropBehavior behavior) {}
+    private record Revocation(
+            int grantor, boolean isNamed, MembershipOptions options, DropBehavior behavior) {}
 
     void leave(int role, int member) {
-        leave(role, member, new Revocation(ddl.owner(), false, MembershipOptions.NONE, DropBehavior.RESTRICT));
+        leave(
+                role,
+                member,
+                new Revocation(ddl.owner(), false, MembershipOptions.NONE, DropBehavior.RESTRICT));
     }
 
     private void leave(int role, int member, Revocation revocation) {
         var grants = grants(role, member);
         var own = grants.stream().filter(grant -> isBy(grant, revocation.grantor)).toList();
-        boolean isOfOneGrantor = grants.stream().anyMatch(RoleMembership::isNewer) ? revocation.isNamed || !own.isEmpty() : revocation.isNamed && !own.isEmpty();
+        boolean isOfOneGrantor =
+                grants.stream().anyMatch(RoleMembership::isNewer)
+                        ? revocation.isNamed || !own.isEmpty()
+                        : revocation.isNamed && !own.isEmpty();
         var revoked = isOfOneGrantor ? own : grants;
         if (revoked.isEmpty()) {
-            var message = grants.isEmpty() ? "role \"%s\" is not a member of role \"%s\"".formatted(name(member), name(role))
-                : "role \"%s\" has not been granted membership in role \"%s\" by role \"%s\"".formatted(name(member), name(role), name(revocation.grantor));
+            var message =
+                    grants.isEmpty()
+                            ? "role \"%s\" is not a member of role \"%s\""
+                                    .formatted(name(member), name(role))
+                            : "role \"%s\" has not been granted membership in role \"%s\" by role \"%s\""
+                                    .formatted(name(member), name(role), name(revocation.grantor));
             ddl.warn(SqlState.WARNING, message);
             return;
         }
@@ -153,7 +188,9 @@ if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role);
         } else {
             ddl.put(RoleMembership.of(left));
         }
-        return old.isAdmin() && left.stream().noneMatch(RoleMembership::isAdmin) && !isSuperuser(old.member());
+        return old.isAdmin()
+                && left.stream().noneMatch(RoleMembership::isAdmin)
+                && !isSuperuser(old.member());
     }
 
     /// Handles the grants of a role by a member that has lost its ADMIN option.
@@ -163,7 +200,10 @@ if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role);
             int grantor = grantors.pop();
             for (var object : List.copyOf(ddl.view().objects(CatalogPrefix.ROLE_MEMBERSHIP))) {
                 var membership = (RoleMembership) object;
-                var left = membership.grants().stream().filter(grant -> grant.role() != role || grant.grantor() != grantor).toList();
+                var left =
+                        membership.grants().stream()
+                                .filter(grant -> grant.role() != role || grant.grantor() != grantor)
+                                .toList();
                 if (left.size() == membership.grants().size()) {
                     continue;
                 }
@@ -171,8 +211,10 @@ if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role);
                     if (replace(membership.grants(), left)) {
                         grantors.add(membership.member());
                     }
-                } else if (membership.grants().stream().anyMatch(grant -> grant.isNewer() && !left.contains(grant))) {
-                    throw SqlErrors.stillDependedOn("dependent privileges exist").withHint("Use CASCADE to revoke them too.");
+                } else if (membership.grants().stream()
+                        .anyMatch(grant -> grant.isNewer() && !left.contains(grant))) {
+                    throw SqlErrors.stillDependedOn("dependent privileges exist")
+                            .withHint("Use CASCADE to revoke them too.");
                 }
             }
         }
@@ -180,7 +222,10 @@ if (statement.isGrant()) { new RolePermissions(ddl).checkGrantor(grantor, role);
 
     /// Returns a list of a membership's grants that the caller may change.
     private List<RoleMembership> grants(int role, int member) {
-        return ddl.view().object(new RoleMembership(role, member, 0, false).key()) instanceof RoleMembership known ? new ArrayList<>(known.grants()) : new ArrayList<>();
+        return ddl.view().object(new RoleMembership(role, member, 0, false).key())
+                        instanceof RoleMembership known
+                ? new ArrayList<>(known.grants())
+                : new ArrayList<>();
     }
 
     private boolean isSuperuser(int oid) {

@@ -129,7 +129,7 @@ public final class OwnershipDdl {
                     case SEQUENCE -> "sequences";
                     case FUNCTION -> "functions";
                     case TYPE -> "types";
-case LARGE_OBJECT -> "large objects";
+                    case LARGE_OBJECT -> "large objects";
                     default -> "schemas";
                 };
         var role = catalog.role(grants.role());

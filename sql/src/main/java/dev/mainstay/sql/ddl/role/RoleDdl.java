@@ -83,7 +83,8 @@ public final class RoleDdl {
                     member(made, option.defname(), ddl.role(other));
                 }
             }
-        } memberships.joinCreator(made.oid());
+        }
+        memberships.joinCreator(made.oid());
     }
 
     public static void checkNotReserved(String name) {
@@ -173,7 +174,10 @@ public final class RoleDdl {
                     if (statement.action() > 0) {
                         memberships.join(role.oid(), ddl.role(other), MembershipOptions.NONE);
                     } else {
-                        memberships.leave(role.oid(), ddl.role(other)); } } return;
+                        memberships.leave(role.oid(), ddl.role(other));
+                    }
+                }
+                return;
             }
         }
         ddl.put(changed(role, DefinitionOptions.byName(statement.options())));

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.ddl.role;
 
-import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.error.SqlErrors;
 import java.util.List;
@@ -111,7 +111,11 @@ public final class RolePermissions {
 
     /// Checks that the current role may grant a role in the name of `grantor`.
     void checkGrantor(int grantor, int role) {
-        boolean isOwnAdmin = ddl.permissions().hasPrivilegesOf(grantor) && ddl.view().object(new RoleMembership(role, grantor, 0, false).key()) instanceof RoleMembership membership && membership.isAdmin();
+        boolean isOwnAdmin =
+                ddl.permissions().hasPrivilegesOf(grantor)
+                        && ddl.view().object(new RoleMembership(role, grantor, 0, false).key())
+                                instanceof RoleMembership membership
+                        && membership.isAdmin();
         checkSuperuser(grantor != user.oid() && !isOwnAdmin, " to set grantor");
     }
 
