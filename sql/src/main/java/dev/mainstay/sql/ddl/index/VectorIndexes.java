@@ -17,6 +17,13 @@ final class VectorIndexes {
         if (typmod < 0) {
             throw SqlErrors.invalidParameter("column does not have dimensions");
         }
+        var name = OperatorClass.of(operatorClass).name();
+        if (typmod == 1
+                && method == IndexMethod.IVFFLAT
+                && (name.endsWith("_ip_ops") || name.endsWith("_cosine_ops"))) {
+            throw SqlErrors.invalidParameter(
+                    "dimensions must be greater than one for this opclass");
+        }
         int most =
                 switch (OperatorClass.of(operatorClass).input()) {
                     case Oids.VECTOR -> 2_000;
