@@ -4,6 +4,7 @@ import static dev.mainstay.server.movein.SqlConnection.identifier;
 import static dev.mainstay.server.movein.SqlConnection.literal;
 
 import dev.mainstay.sql.setting.NameList;
+import dev.mainstay.sql.setting.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -98,6 +99,7 @@ final class RoleSteps {
         reader.addRoles();
         reader.addMemberships();
         reader.addDatabase();
+        reader.addVersion(target);
         source.rows(SETTINGS).forEach(reader::addSetting);
         return reader.steps;
     }
@@ -145,6 +147,20 @@ final class RoleSteps {
     private void addDatabase() {
         var named = "WITH named (target) AS (VALUES (" + literal(database) + ")) ";
         steps.add(new SchemaStep("DATABASE", database, source.value(named + DATABASE), false));
+    }
+
+    /// Lets the database report the version that is nearest to the source's, as its clients expect.
+    private void addVersion(SqlConnection target) {
+        var version = source.majorVersion() >= 16 ? "18" : "15";
+        var name = ServerVersion.SETTING;
+        // A cluster of release 0.3 lacks the setting, and has only the version 15.
+        var present = target.value("SELECT coalesce(current_setting('" + name + "', true), '15')");
+        if (version.equals("18") || !present.equals(version)) {
+            var sql =
+                    "ALTER DATABASE %s SET %s = %s; SET LOCAL %2$s = %3$s"
+                            .formatted(identifier(database), name, version);
+            steps.add(new SchemaStep("SETTING", name, sql, true));
+        }
     }
 
     private void addSetting(List<String> row) {

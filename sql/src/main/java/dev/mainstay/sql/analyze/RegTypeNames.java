@@ -10,7 +10,6 @@ import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.type.AclItem;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.ObjectNames;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -95,11 +94,11 @@ public final class RegTypeNames implements ObjectNames {
                     case Oids.REGTYPE -> type(id);
                     case Oids.REGNAMESPACE -> {
                         var namespace = catalog.namespace(id);
-                        yield namespace == null ? null : IdentifierQuoting.quote(namespace.name());
+                        yield namespace == null ? null : catalog.quote(namespace.name());
                     }
                     case Oids.REGROLE -> {
                         var role = catalog.role(id);
-                        yield role == null ? null : IdentifierQuoting.quote(role.name());
+                        yield role == null ? null : catalog.quote(role.name());
                     }
                     case Oids.REGCOLLATION -> CollationCatalog.of(catalog).name(id);
                     case Oids.REGPROC, Oids.REGPROCEDURE -> function(id, type == Oids.REGPROC);
@@ -127,18 +126,18 @@ public final class RegTypeNames implements ObjectNames {
     private String qualified(int namespace, String name) {
         for (int path : searchPath) {
             if (path == namespace) {
-                return IdentifierQuoting.quote(name);
+                return catalog.quote(name);
             }
             if (catalog.relation(path, name) != null || catalog.tableOfIndex(path, name) != null) {
                 break;
             }
         }
-        return prefix(namespace) + IdentifierQuoting.quote(name);
+        return prefix(namespace) + catalog.quote(name);
     }
 
     private String prefix(int namespace) {
         var schema = catalog.namespace(namespace);
-        return schema == null ? "" : IdentifierQuoting.quote(schema.name()) + ".";
+        return schema == null ? "" : catalog.quote(schema.name()) + ".";
     }
 
     private @Nullable String type(int oid) {
@@ -169,7 +168,7 @@ public final class RegTypeNames implements ObjectNames {
         if (procedure == null) {
             return null;
         }
-        var name = IdentifierQuoting.quote(procedure.name());
+        var name = catalog.quote(procedure.name());
         var visible =
                 ProcedureCatalog.visible(
                         catalog, procedure.name(), OperatorCatalog.searchPath(catalog, searchPath));

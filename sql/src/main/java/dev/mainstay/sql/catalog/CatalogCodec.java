@@ -176,14 +176,10 @@ public final class CatalogCodec {
                         to.uses(
                                 Feature.TRANSACTION_TIMEOUT,
                                 name.toLowerCase(Locale.ROOT).startsWith("transaction_timeout")));
-        values.keySet()
-                .forEach(name ->
-                        to.uses(
-                                Feature.NEWER_SQL,
-                                name.toLowerCase(Locale.ROOT).startsWith("ha.postgres_version")));
         to.uses(
                 Feature.NEWER_PRIVILEGES,
                 values.keySet().stream().anyMatch("createrole_self_grant"::equalsIgnoreCase));
+        values.keySet().forEach(name -> to.uses(Feature.NEWER_SQL, Shape18.isNewerSetting(name)));
         return to.texts(values);
     }
 

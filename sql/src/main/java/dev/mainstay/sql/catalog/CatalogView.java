@@ -6,6 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -227,6 +228,11 @@ public interface CatalogView {
     /// That is a part of the search path, so a [#derived] value must not depend on it.
     default boolean hasShape18() {
         return searchPath().contains(Shape18.PATH_MARK);
+    }
+
+    /// Quotes a name for the session's user, as the reported version of PostgreSQL does.
+    default String quote(String name) {
+        return hasShape18() ? IdentifierQuoting.quoteFor18(name) : IdentifierQuoting.quote(name);
     }
 
     /// Returns the schema in which unqualified names are created, or 0 if there is none.

@@ -20,6 +20,9 @@ final class ClauseText {
             if (target.group() == group) {
                 if (isByNumber) {
                     out.add(Integer.toString(number));
+                } else if (target.expression() instanceof Expr.Var column
+                        && isHidden(out, column)) {
+                    out.qualified(() -> item(out, column));
                 } else {
                     item(out, target.expression());
                 }
@@ -27,6 +30,37 @@ final class ClauseText {
             }
         }
         throw new IllegalStateException("no target of group " + group);
+    }
+
+    /// Writes an item of GROUP BY, where a name means an input column before a result column.
+    static void groupItem(SqlWriter out, Query query, int group) {
+        item(
+                out,
+                query.targets.stream()
+                        .filter(target -> target.group() == group)
+                        .findFirst()
+                        .orElseThrow()
+                        .expression());
+    }
+
+    /// Returns whether a column's bare name would mean a result column with another value.
+    private static boolean isHidden(SqlWriter out, Expr.Var column) {
+        var level = out.query();
+        if (out.isPrefixing() || column.attribute() <= 0) {
+            return false;
+        }
+        var name = level.columns().of(column.entry(), column.attribute());
+        var targets = level.query.targets.stream().filter(target -> !target.isJunk()).toList();
+        for (int i = 0; i < targets.size(); i++) {
+            var result =
+                    i < level.resultNames.size() ? level.resultNames.get(i) : targets.get(i).name();
+            if (result.equals(name)
+                    && !(targets.get(i).expression() instanceof Expr.Var same
+                            && same.attribute() == column.attribute())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static void item(SqlWriter out, Expr expression) {

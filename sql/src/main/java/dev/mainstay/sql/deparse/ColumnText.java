@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import org.jspecify.annotations.Nullable;
 
 /// Writes column references.
@@ -54,7 +53,7 @@ final class ColumnText {
         }
         var table = level.table(entry);
         if (table != null && (out.isPrefixing() || name == null)) {
-            out.add(IdentifierQuoting.quote(table)).add(".");
+            out.add(out.names.objects().quote(table)).add(".");
         }
         if (name != null) {
             out.name(name);

@@ -3,7 +3,6 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +40,8 @@ record CurrentNames(
         if (function != null) {
             for (var parameter : function.parameters()) {
                 if (parameter.isInput() && ++at == number && !parameter.name().isEmpty()) {
-                    var name = IdentifierQuoting.quote(parameter.name());
-                    return isQualified
-                            ? IdentifierQuoting.quote(function.name()) + "." + name
-                            : name;
+                    var name = objects.quote(parameter.name());
+                    return isQualified ? objects.quote(function.name()) + "." + name : name;
                 }
             }
         }
@@ -67,9 +64,7 @@ record CurrentNames(
     /// @param isHidden whether a WITH item hides the name, so that it needs its schema
     String qualified(Relation relation, boolean isHidden) {
         return isHidden
-                ? objects.schema(relation.namespace())
-                        + "."
-                        + IdentifierQuoting.quote(relation.name())
+                ? objects.schema(relation.namespace()) + "." + objects.quote(relation.name())
                 : objects.relation(relation);
     }
 

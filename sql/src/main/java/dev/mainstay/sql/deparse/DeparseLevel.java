@@ -27,6 +27,9 @@ final class DeparseLevel {
     /// visible.
     final Set<Integer> openJoins = new HashSet<>();
 
+    /// The names of the result columns, as they are written.
+    List<String> resultNames = List.of();
+
     /// @param reserved names that no table may get
     DeparseLevel(
             CurrentNames names, Query query, @Nullable DeparseLevel parent, List<String> reserved) {

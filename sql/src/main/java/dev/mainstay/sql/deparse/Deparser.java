@@ -122,8 +122,7 @@ public final class Deparser {
     public String query(Query query, List<String> columns) {
         return StatementErrors.guardDepth(() -> {
             var writer = new SqlWriter(names, formats, style, isLimited, newerSqlCheck);
-            // PostgreSQL's views have two hidden tables of these names.
-            writer.reserve(List.of("old", "new"));
+            writer.beginView();
             var names = columns.isEmpty() ? QueryText.names(query) : columns;
             QueryText.write(writer, query, names, true);
             return writer.text();

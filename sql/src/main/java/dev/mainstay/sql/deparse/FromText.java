@@ -10,7 +10,6 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.query.SqlJsonCalls;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +105,7 @@ final class FromText {
         var columns = level.columns().list(number);
         if (entry instanceof RangeEntry.Function e && isPlainJsonTable(e, columns)) {
             var name = String.valueOf(level.table(number));
-            out.add(name.equals("json_table") ? "" : " " + IdentifierQuoting.quote(name));
+            out.add(name.equals("json_table") ? "" : " " + out.names.objects().quote(name));
             return;
         }
         if (isNamed || !columns.isEmpty()) {

@@ -16,7 +16,7 @@ final class GroupText {
         if (sets.size() <= 1 && !query.groupBy.isEmpty()) {
             for (int i = 0; i < query.groupBy.size(); i++) {
                 out.add(i == 0 ? "" : ", ");
-                ClauseText.item(out, query, query.groupBy.get(i).group(), false);
+                ClauseText.groupItem(out, query, query.groupBy.get(i).group());
             }
             return;
         }
@@ -29,7 +29,7 @@ final class GroupText {
             return;
         }
         for (int i = 0; i < common; i++) {
-            ClauseText.item(out, query, sets.getFirst().get(i), false);
+            ClauseText.groupItem(out, query, sets.getFirst().get(i));
             out.add(", ");
         }
         sets(out, query, rollup == null ? "CUBE(" : "ROLLUP(", elements, false);
@@ -61,7 +61,7 @@ final class GroupText {
             out.add(i == 0 ? "" : ", ").add(isWrapped ? "(" : "");
             for (int j = 0; j < set.size(); j++) {
                 out.add(j == 0 ? "" : ", ");
-                ClauseText.item(out, query, set.get(j), false);
+                ClauseText.groupItem(out, query, set.get(j));
             }
             out.add(isWrapped ? ")" : "");
         }

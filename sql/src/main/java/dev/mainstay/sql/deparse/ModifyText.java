@@ -7,7 +7,6 @@ import dev.mainstay.sql.query.Query.Command;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.Query.Target;
 import dev.mainstay.sql.query.RangeEntry;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -67,7 +66,7 @@ final class ModifyText {
         var name = entry == 0 ? usual : String.valueOf(out.requireNewerSql().query().table(entry));
         // In stored SQL, only an explicit alias wins over a parameter of the same name.
         if (!name.equals(usual) || (entry != 0 && out.style.isExact())) {
-            aliases.add(usual.toUpperCase(Locale.ROOT) + " AS " + IdentifierQuoting.quote(name));
+            aliases.add(usual.toUpperCase(Locale.ROOT) + " AS " + out.names.objects().quote(name));
         }
     }
 
@@ -198,7 +197,7 @@ final class ModifyText {
         if (inference != null) {
             var keys = new ArrayList<String>();
             query.arbiterColumns.forEach(
-                    column -> keys.add(IdentifierQuoting.quote(target().column(column).name())));
+                    column -> keys.add(out.names.objects().quote(target().column(column).name())));
             out.unqualified(() -> {
                 inference.expressions().forEach(key -> keys.add(key(key)));
                 out.add("(" + String.join(", ", keys) + ")");

@@ -33,6 +33,11 @@ public final class ObjectNameText {
         return catalog;
     }
 
+    /// Quotes a name. Stored SQL is the same in both shapes, because texts are compared.
+    String quote(String name) {
+        return isForStorage ? IdentifierQuoting.quote(name) : catalog.quote(name);
+    }
+
     /// Returns the name of a relation or an index.
     public String relation(int oid) {
         var relation = catalog.relation(oid);
@@ -81,7 +86,7 @@ public final class ObjectNameText {
                         || ProcedureCatalog.hasUserFunction(
                                 catalog, procedure.name(), catalog.searchPath()))) {
             // The bare name could mean the user's function.
-            return schema(PG_CATALOG) + "." + IdentifierQuoting.quote(procedure.name());
+            return schema(PG_CATALOG) + "." + quote(procedure.name());
         }
         return procedure(procedure.namespace(), procedure.name());
     }
@@ -109,17 +114,13 @@ public final class ObjectNameText {
 
     private String qualified(int namespace, String name, boolean isVisible) {
         boolean isPlain = isForStorage ? namespace == PG_CATALOG : isVisible;
-        return isPlain
-                ? IdentifierQuoting.quote(name)
-                : schema(namespace) + "." + IdentifierQuoting.quote(name);
+        return isPlain ? quote(name) : schema(namespace) + "." + quote(name);
     }
 
     /// Returns the quoted name of a schema.
     public String schema(int namespace) {
         var schema = catalog.namespace(namespace);
-        return schema == null
-                ? Integer.toUnsignedString(namespace)
-                : IdentifierQuoting.quote(schema.name());
+        return schema == null ? Integer.toUnsignedString(namespace) : quote(schema.name());
     }
 
     /// Returns a type's name as `format_type` does.

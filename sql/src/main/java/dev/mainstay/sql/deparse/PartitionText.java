@@ -11,7 +11,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.partition.KeyOrder;
 import dev.mainstay.sql.partition.PartitionMap;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,7 +83,7 @@ public final class PartitionText {
     private String part(int position) {
         var part = key.parts().get(position);
         return part.expression() == null
-                ? IdentifierQuoting.quote(parent.column(part.column()).name())
+                ? catalog.quote(parent.column(part.column()).name())
                 : "(" + part.expression() + ")";
     }
 

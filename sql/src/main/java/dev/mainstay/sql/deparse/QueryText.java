@@ -27,7 +27,12 @@ final class QueryText {
     }
 
     static void write(SqlWriter out, Query query, List<String> columns, boolean areNamesSeen) {
-        out.nested(query, _ -> new QueryText(out, query, columns, areNamesSeen).all());
+        out.nested(
+                query,
+                level -> {
+                    level.resultNames = columns;
+                    new QueryText(out, query, columns, areNamesSeen).all();
+                });
     }
 
     /// Returns the names of the result columns.

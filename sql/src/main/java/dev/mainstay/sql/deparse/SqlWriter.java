@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Nesting;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,6 +38,9 @@ final class SqlWriter {
 
     /// Whether columns are qualified with their table's name.
     private boolean isPrefixing;
+
+    /// Whether an outermost query with one table leaves its columns unqualified.
+    private boolean omitsOnlyTable;
 
     /// @param isLimited true to enforce [Nesting#DEFINITION]
     SqlWriter(
@@ -84,7 +86,7 @@ final class SqlWriter {
     }
 
     SqlWriter name(String name) {
-        return add(IdentifierQuoting.quote(name));
+        return add(names.objects().quote(name));
     }
 
     CatalogView catalog() {
@@ -181,9 +183,19 @@ final class SqlWriter {
         return text;
     }
 
-    /// Reserves names that no table may get.
-    void reserve(List<String> taken) {
-        reserved = taken;
+    /// Begins the query of a view. PostgreSQL 15 gives a view two hidden tables, whose names no
+    /// other table gets, and so always qualifies its columns.
+    void beginView() {
+        omitsOnlyTable = !style.isExact() && catalog().hasShape18();
+        reserved = omitsOnlyTable ? List.of() : List.of("old", "new");
+    }
+
+    /// Writes a column with its table's name.
+    void qualified(Runnable work) {
+        boolean outer = isPrefixing;
+        isPrefixing = true;
+        work.run();
+        isPrefixing = outer;
     }
 
     void enter(DeparseLevel inner) {
@@ -239,8 +251,7 @@ final class SqlWriter {
         var outerLevel = level;
         int outerIndent = indent;
         boolean outerPrefixing = isPrefixing;
-        // PostgreSQL counts the two hidden tables of a view, and so always qualifies columns.
-        isPrefixing = true;
+        isPrefixing = !omitsOnlyTable || outerLevel != null || query.range.size() != 1;
         var inner = new DeparseLevel(names, query, outerLevel, reserved);
         level = inner;
         descend(QUERY_LEVELS);

@@ -85,6 +85,7 @@ public interface Backend {
             String statement,
             long preparedMicros,
             List<Integer> types,
+            @Nullable List<Integer> resultTypes,
             boolean isFromSql,
             long genericPlans,
             long customPlans) {}

@@ -85,11 +85,15 @@ public final class NamedStatements {
                 .filter(entry -> !entry.getKey().isEmpty())
                 .map(entry -> {
                     var named = entry.getValue();
+                    var columns = named.compiled.columns();
                     return new Backend.Prepared(
                             entry.getKey(),
                             named.compiled.source().text(),
                             named.preparedMicros,
                             named.compiled.parameterTypes(),
+                            columns == null
+                                    ? null
+                                    : columns.stream().map(column -> column.type().oid()).toList(),
                             named.isFromSql,
                             named.genericPlans,
                             named.customPlans);

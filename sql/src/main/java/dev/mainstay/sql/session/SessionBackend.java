@@ -101,6 +101,7 @@ public final class SessionBackend implements Backend {
     @Override
     public Collection<Setting> settings() {
         return SettingList.shown().stream()
+                .filter(setting -> SettingList.isListed(setting, context.settings.version()))
                 .filter(setting -> context.identity.canReadSetting(setting.name()))
                 .toList();
     }

@@ -93,6 +93,7 @@ final class SettingEffects {
                     Map.entry("plpgsql.extra_warnings", "none"),
                     Map.entry("plpgsql.print_strict_params", "off"),
                     Map.entry("quote_all_identifiers", "off"),
+                    Map.entry("scram_iterations", "4096"),
                     Map.entry("session_preload_libraries", ""),
                     Map.entry("standard_conforming_strings", "on"),
                     Map.entry("tcp_user_timeout", "0"),

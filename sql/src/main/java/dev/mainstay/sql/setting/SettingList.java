@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The definitions of all settings, by name.
@@ -94,6 +96,26 @@ public final class SettingList {
     private static final Set<String> HIDDEN =
             Set.of("default_with_oids", "is_superuser", "role", "seed", "session_authorization");
 
+    /// The settings that PostgreSQL 16 to 18 have removed, and those that they have added. A
+    /// session can use all of them, and lists those of its version.
+    private static final Set<String> ONLY_IN_15 =
+            Set.of(
+                    "db_user_namespace",
+                    "extension_destdir",
+                    "force_parallel_mode",
+                    "lc_collate",
+                    "lc_ctype",
+                    "old_snapshot_threshold",
+                    "promote_trigger_file",
+                    "ssl_ecdh_curve",
+                    "trace_recovery_messages",
+                    "vacuum_defer_cleanup_age");
+
+    private static final Set<String> ONLY_IN_18 =
+            Seed.of("settings18").rows().stream()
+                    .map(row -> row.text("name"))
+                    .collect(Collectors.toSet());
+
     private static final Map<String, Setting> ALL = load();
 
     private SettingList() {}
@@ -103,6 +125,18 @@ public final class SettingList {
         return ALL.values().stream()
                 .filter(setting -> !HIDDEN.contains(setting.name()))
                 .sorted((a, b) -> a.name().compareToIgnoreCase(b.name()))
+                .toList();
+    }
+
+    /// Returns whether a session that reports this version lists a setting.
+    public static boolean isListed(Setting setting, ServerVersion version) {
+        return !(version == ServerVersion.V18 ? ONLY_IN_15 : ONLY_IN_18).contains(setting.name());
+    }
+
+    /// Returns the seeds' rows of all settings. A later row replaces an earlier one of its name.
+    public static List<Seed.Row> seedRows() {
+        return Stream.of("settings18", "pg_settings")
+                .flatMap(seed -> Seed.of(seed).rows().stream())
                 .toList();
     }
 
@@ -123,7 +157,7 @@ public final class SettingList {
 
     private static Map<String, Setting> load() {
         var all = new HashMap<String, Setting>();
-        for (var row : Seed.of("pg_settings").rows()) {
+        for (var row : seedRows()) {
             var setting = of(row);
             all.put(key(setting.name()), setting);
         }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.setting.Setting;
+import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -27,7 +28,7 @@ final class ServerTables {
 
     private static Map<String, Seed.Row> settingRows() {
         var rows = new HashMap<String, Seed.Row>();
-        Seed.of("pg_settings").rows().forEach(row -> rows.put(row.text("name"), row));
+        SettingList.seedRows().forEach(row -> rows.put(row.text("name"), row));
         return rows;
     }
 

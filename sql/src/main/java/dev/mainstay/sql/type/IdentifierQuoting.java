@@ -32,7 +32,30 @@ public final class IdentifierQuoting {
                             .trim()
                             .split("\\s+", -1));
 
+    /// The words that PostgreSQL 16 to 18 have added to [#KEYWORDS]. Our parser takes them as
+    /// names.
+    private static final Set<String> NEWER_KEYWORDS =
+            Set.of(
+                    "json",
+                    "json_array",
+                    "json_arrayagg",
+                    "json_exists",
+                    "json_object",
+                    "json_objectagg",
+                    "json_query",
+                    "json_scalar",
+                    "json_serialize",
+                    "json_table",
+                    "json_value",
+                    "merge_action",
+                    "system_user");
+
     private IdentifierQuoting() {}
+
+    /// Quotes a name if PostgreSQL 18 would case-fold or misread it.
+    public static String quoteFor18(String name) {
+        return NEWER_KEYWORDS.contains(name) ? "\"" + name + "\"" : quote(name);
+    }
 
     /// Quotes a name if it would otherwise be case-folded or misread.
     public static String quote(String name) {

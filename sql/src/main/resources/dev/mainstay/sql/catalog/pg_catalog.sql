@@ -224,3 +224,15 @@ SELECT n.nspname AS schemaname, c.relname AS tablename, p.polname AS policyname,
 FROM pg_policy p
     JOIN pg_class c ON c.oid = p.polrelid
     LEFT JOIN pg_namespace n ON n.oid = c.relnamespace;
+
+CREATE VIEW pg_catalog_18.pg_stat_checkpointer AS
+SELECT checkpoints_timed, checkpoints_req, checkpoints_timed + checkpoints_req, 0::bigint,
+    0::bigint, 0::bigint, checkpoint_write_time, checkpoint_sync_time, buffers_checkpoint,
+    0::bigint, stats_reset
+FROM pg_stat_bgwriter;
+
+CREATE VIEW pg_catalog_18.pg_wait_events AS
+VALUES ('IPC', 'SyncRep', 'Waiting until the members that synchronous_commit names have a commit'),
+    ('Lock', 'advisory', 'Waiting for an advisory lock'),
+    ('Lock', 'relation', 'Waiting for a lock on a relation'),
+    ('Lock', 'virtualxid', 'Waiting for another transaction to end');

@@ -143,21 +143,27 @@ public final class SessionViews implements ServerRows {
     private List<Map<String, @Nullable Object>> preparedStatements() {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var prepared : context.statements.all()) {
-            @Nullable Object[] types = new @Nullable Object[prepared.types().size()];
-            for (int i = 0; i < types.length; i++) {
-                types[i] = Integer.toUnsignedLong(prepared.types().get(i));
-            }
-            rows.add(
-                    Map.of(
-                            "name", prepared.name(),
-                            "statement", prepared.statement(),
-                            "prepare_time", prepared.preparedMicros(),
-                            "parameter_types", PgArray.of(Types.get(Oids.REGTYPE), types),
-                            "from_sql", prepared.isFromSql(),
-                            "generic_plans", prepared.genericPlans(),
-                            "custom_plans", prepared.customPlans()));
+            var row =
+                    new HashMap<String, @Nullable Object>(
+                            Map.of(
+                                    "name", prepared.name(),
+                                    "statement", prepared.statement(),
+                                    "prepare_time", prepared.preparedMicros(),
+                                    "parameter_types", regtypes(prepared.types()),
+                                    "from_sql", prepared.isFromSql(),
+                                    "generic_plans", prepared.genericPlans(),
+                                    "custom_plans", prepared.customPlans()));
+            row.put(
+                    "result_types",
+                    prepared.resultTypes() == null ? null : regtypes(prepared.resultTypes()));
+            rows.add(row);
         }
         return rows;
+    }
+
+    private static PgArray regtypes(List<Integer> types) {
+        return PgArray.of(
+                Types.get(Oids.REGTYPE), types.stream().map(Integer::toUnsignedLong).toArray());
     }
 
     /// Answers a request about this node's sessions.

@@ -8,7 +8,6 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.service.StoredSqlDisplay;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -69,22 +68,20 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
                 : text + " INCLUDE " + columns(table, index.included());
     }
 
-    private static String columns(Relation table, List<Integer> numbers) {
+    private String columns(Relation table, List<Integer> numbers) {
         return columns(table, numbers, "%s");
     }
 
-    private static String columns(Relation table, List<Integer> numbers, ForeignKey key) {
+    private String columns(Relation table, List<Integer> numbers, ForeignKey key) {
         return columns(table, numbers, key.hasPeriod() ? "PERIOD %s" : "%s");
     }
 
     /// @param last the format of the last column
-    private static String columns(Relation table, List<Integer> numbers, String last) {
+    private String columns(Relation table, List<Integer> numbers, String last) {
         return IntStream.range(0, numbers.size())
                 .mapToObj(i ->
                         (i == numbers.size() - 1 ? last : "%s")
-                                .formatted(
-                                        IdentifierQuoting.quote(
-                                                table.column(numbers.get(i)).name())))
+                                .formatted(catalog.quote(table.column(numbers.get(i)).name())))
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 

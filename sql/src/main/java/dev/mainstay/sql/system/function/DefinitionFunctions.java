@@ -10,7 +10,6 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.system.ObjectDependencies;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
@@ -139,9 +138,9 @@ final class DefinitionFunctions {
                     && ObjectDependencies.rule(relation).object() == oid) {
                 var schema = call.env().catalog().namespace(relation.namespace());
                 return "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO "
-                        + IdentifierQuoting.quote(schema == null ? "" : schema.name())
+                        + call.env().catalog().quote(schema == null ? "" : schema.name())
                         + "."
-                        + IdentifierQuoting.quote(relation.name())
+                        + call.env().catalog().quote(relation.name())
                         + " DO INSTEAD "
                         + texts(call).view(relation, false)
                         + ";";

@@ -9,7 +9,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.OperatorCatalog;
 import dev.mainstay.sql.index.OperatorClass;
 import dev.mainstay.sql.service.StoredSqlDisplay;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,7 @@ record IndexDefinition(
         }
         return number <= keys
                 ? key(index.parts().get(number - 1))
-                : IdentifierQuoting.quote(
-                        table.column(index.included().get(number - keys - 1)).name());
+                : catalog.quote(table.column(index.included().get(number - keys - 1)).name());
     }
 
     /// Writes a part of a partition key, which reads like the key of a btree index.
@@ -44,20 +42,20 @@ record IndexDefinition(
     private String key(Part part) {
         var expression = part.expression();
         return expression == null
-                ? IdentifierQuoting.quote(table.column(part.column()).name())
+                ? catalog.quote(table.column(part.column()).name())
                 : texts.key(expression, table, isPretty);
     }
 
     String statement() {
         var text = new StringBuilder(index.isKey() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
-        text.append(IdentifierQuoting.quote(index.name()))
+        text.append(catalog.quote(index.name()))
                 .append(table.isPartitioned() && !isPretty ? " ON ONLY " : " ON ");
         text.append(
                 isPretty
                         ? VisibleNames.relation(catalog, table)
                         : VisibleNames.schema(catalog, table.namespace())
                                 + "."
-                                + IdentifierQuoting.quote(table.name()));
+                                + catalog.quote(table.name()));
         return text.append(' ').append(body(false)).toString();
     }
 
@@ -76,7 +74,7 @@ record IndexDefinition(
         }
         var separator = ") INCLUDE (";
         for (int included : index.included()) {
-            text.append(separator).append(IdentifierQuoting.quote(table.column(included).name()));
+            text.append(separator).append(catalog.quote(table.column(included).name()));
             separator = ", ";
         }
         text.append(')');

@@ -12,7 +12,6 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.seed.Seed;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import java.util.StringJoiner;
@@ -103,7 +102,7 @@ final class ProcedureFunctions {
                 };
         var name = index < procedure.names().size() ? procedure.names().get(index) : "";
         return mode
-                + (name.isEmpty() ? "" : IdentifierQuoting.quote(name) + " ")
+                + (name.isEmpty() ? "" : call.env().catalog().quote(name) + " ")
                 + type(call, types(procedure).get(index));
     }
 
@@ -140,7 +139,7 @@ final class ProcedureFunctions {
         for (int i = 0; i < procedure.modes().size(); i++) {
             if (procedure.modes().get(i) == ParameterMode.TABLE) {
                 columns.add(
-                        IdentifierQuoting.quote(procedure.names().get(i))
+                        call.env().catalog().quote(procedure.names().get(i))
                                 + " "
                                 + type(call, procedure.allTypes().get(i)));
             }

@@ -35,9 +35,9 @@ final class RoutineDefinition {
         var schema = catalog.namespace(routine.namespace());
         text.append("CREATE OR REPLACE ")
                 .append(isProcedure ? "PROCEDURE " : "FUNCTION ")
-                .append(IdentifierQuoting.quote(schema == null ? "" : schema.name()))
+                .append(catalog.quote(schema == null ? "" : schema.name()))
                 .append('.')
-                .append(IdentifierQuoting.quote(routine.name()))
+                .append(catalog.quote(routine.name()))
                 .append('(')
                 .append(arguments)
                 .append(")\n");

@@ -12,6 +12,8 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,7 @@ final class SchemaFunctions {
                 .one("current_schemas", SchemaFunctions::all)
                 .zero("pg_my_temp_schema", SchemaFunctions::temporary)
                 .one("pg_is_other_temp_schema", (call, id) -> isOtherTemporary(call, oid(id)))
-                .rows("pg_get_keywords", (_, _) -> keywords())
+                .rows("pg_get_keywords", (call, _) -> keywords(call))
                 .rows("pg_options_to_table", (_, a) -> options(a[0]))
                 .many("pg_describe_object", SchemaFunctions::describe)
                 .one("pg_tablespace_location", (_, _) -> "")
@@ -92,9 +94,15 @@ final class SchemaFunctions {
                 && !call.env().catalog().searchPath().contains(oid);
     }
 
-    private static Iterator<@Nullable Object> keywords() {
+    private static Iterator<@Nullable Object> keywords(CallSite call) {
+        var words = new ArrayList<>(Seed.of("pg_keywords").rows());
+        if (call.env().catalog().hasShape18()) {
+            words.removeIf(row -> row.text("word").equals("recheck"));
+            words.addAll(Seed.of("keywords18").rows());
+            words.sort(Comparator.comparing(row -> row.text("word")));
+        }
         var rows = new CheckedList<@Nullable Object>();
-        for (var row : Seed.of("pg_keywords").rows()) {
+        for (var row : words) {
             rows.add(
                     ResultValues.row(
                             KEYWORD,

@@ -9,8 +9,8 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.service.Sequences;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Functions that show a sequence's parameters and last value, and a column's sequence.
@@ -20,10 +20,13 @@ final class SequenceQueries {
         Oids.INT8, Oids.INT8, Oids.INT8, Oids.INT8, Oids.BOOL, Oids.INT8, Oids.OID
     };
 
+    private static final int[] DATA = {Oids.INT8, Oids.BOOL};
+
     private SequenceQueries() {}
 
     static void register(Builtins builtins) {
         builtins.one("pg_sequence_last_value", SequenceQueries::last)
+                .one("pg_get_sequence_data", SequenceQueries::data)
                 .one("pg_sequence_parameters", SequenceQueries::parameters)
                 .two("pg_get_serial_sequence", SequenceQueries::ofColumn);
     }
@@ -51,6 +54,26 @@ final class SequenceQueries {
     private static @Nullable Object last(CallSite call, @Nullable Object id) {
         var state = values(call).state(sequence(call, id, "Ur").oid());
         return state.isCalled() ? state.last() : null;
+    }
+
+    /// Returns NULLs where the user cannot read a sequence, because pg_dump asks about all of them.
+    private static Object data(CallSite call, @Nullable Object id) {
+        var catalog = call.env().catalog();
+        var relation = catalog.relation(oid(id));
+        boolean isReadable =
+                relation != null
+                        && relation.sequence() != null
+                        && (relation.session() == 0
+                                || catalog.searchPath().contains(relation.namespace()))
+                        && AccessControl.mayRead(
+                                catalog,
+                                call.env().session().identity().currentRole(),
+                                relation,
+                                List.of(0));
+        var state = isReadable ? values(call).state(oid(id)) : null;
+        return state == null
+                ? ResultValues.row(DATA, null, null)
+                : ResultValues.row(DATA, state.last(), state.isCalled());
     }
 
     private static @Nullable Object parameters(CallSite call, @Nullable Object id) {
@@ -86,7 +109,7 @@ final class SequenceQueries {
                     && sequence.ownerColumn() == found.number()) {
                 return VisibleNames.schema(catalog, other.namespace())
                         + "."
-                        + IdentifierQuoting.quote(other.name());
+                        + catalog.quote(other.name());
             }
         }
         return null;

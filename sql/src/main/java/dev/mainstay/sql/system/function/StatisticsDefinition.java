@@ -69,20 +69,19 @@ record StatisticsDefinition(
                         isDefault ? "" : " (" + String.join(", ", kinds) + ")",
                         keys(),
                         catalog.isVisible(table.namespace(), table.name())
-                                ? IdentifierQuoting.quote(table.name())
+                                ? catalog.quote(table.name())
                                 : qualified(table.namespace(), table.name()));
     }
 
     private String qualified(int namespace, String name) {
         var schema = Objects.requireNonNull(catalog.namespace(namespace));
-        return IdentifierQuoting.quote(schema.name()) + "." + IdentifierQuoting.quote(name);
+        return catalog.quote(schema.name()) + "." + catalog.quote(name);
     }
 
     private String keys() {
         return Stream.concat(
                         object.columns().stream()
-                                .map(number ->
-                                        IdentifierQuoting.quote(table.column(number).name())),
+                                .map(number -> catalog.quote(table.column(number).name())),
                         object.expressions().stream().map(text -> texts.key(text, table, true)))
                 .collect(Collectors.joining(", "));
     }

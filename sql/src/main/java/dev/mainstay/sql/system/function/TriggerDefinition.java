@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.service.StoredSqlDisplay;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class TriggerDefinition {
     String of(Relation table, Trigger trigger) {
         var text = new StringBuilder("CREATE ");
         text.append(trigger.isConstraint() ? "CONSTRAINT TRIGGER " : "TRIGGER ")
-                .append(IdentifierQuoting.quote(trigger.name()))
+                .append(catalog.quote(trigger.name()))
                 .append(
                         trigger.isInstead()
                                 ? " INSTEAD OF "
@@ -56,11 +55,11 @@ final class TriggerDefinition {
         return text.append(" EXECUTE FUNCTION ").append(call(trigger)).toString();
     }
 
-    private static String transition(String which, @Nullable String name) {
-        return name == null ? "" : which + " TABLE AS " + IdentifierQuoting.quote(name);
+    private String transition(String which, @Nullable String name) {
+        return name == null ? "" : which + " TABLE AS " + catalog.quote(name);
     }
 
-    private static String events(Relation table, Trigger trigger) {
+    private String events(Relation table, Trigger trigger) {
         var events = new StringJoiner(" OR ");
         for (var event : TriggerEvent.values()) {
             if (trigger.events().contains(event)) {
@@ -72,22 +71,20 @@ final class TriggerDefinition {
         return events.toString();
     }
 
-    private static String columns(Relation table, Trigger trigger) {
+    private String columns(Relation table, Trigger trigger) {
         if (trigger.columns().isEmpty()) {
             return "";
         }
         var names = new StringJoiner(", ", " OF ", "");
-        trigger.columns().forEach(c -> names.add(IdentifierQuoting.quote(table.column(c).name())));
+        trigger.columns().forEach(c -> names.add(catalog.quote(table.column(c).name())));
         return names.toString();
     }
 
     private String name(Relation table) {
         var schema = catalog.namespace(table.namespace());
-        var name = IdentifierQuoting.quote(table.name());
+        var name = catalog.quote(table.name());
         boolean isPlain = isPretty && catalog.isVisible(table.namespace(), table.name());
-        return isPlain || schema == null
-                ? name
-                : IdentifierQuoting.quote(schema.name()) + "." + name;
+        return isPlain || schema == null ? name : catalog.quote(schema.name()) + "." + name;
     }
 
     private String call(Trigger trigger) {
@@ -103,8 +100,8 @@ final class TriggerDefinition {
         var schema = catalog.namespace(function.namespace());
 
         boolean isVisible = catalog.searchPath().contains(function.namespace());
-        return (isVisible || schema == null ? "" : IdentifierQuoting.quote(schema.name()) + ".")
-                + IdentifierQuoting.quote(function.name())
+        return (isVisible || schema == null ? "" : catalog.quote(schema.name()) + ".")
+                + catalog.quote(function.name())
                 + arguments;
     }
 }

@@ -13,12 +13,12 @@ final class VisibleNames {
 
     static String schema(CatalogView catalog, int namespace) {
         var schema = catalog.namespace(namespace);
-        return schema == null ? "" : IdentifierQuoting.quote(schema.name());
+        return schema == null ? "" : catalog.quote(schema.name());
     }
 
     /// Returns a relation's name, qualified unless the search path finds it.
     static String relation(CatalogView catalog, Relation relation) {
-        var name = IdentifierQuoting.quote(relation.name());
+        var name = catalog.quote(relation.name());
         return catalog.isVisible(relation.namespace(), relation.name())
                 ? name
                 : schema(catalog, relation.namespace()) + "." + name;
