@@ -20,9 +20,6 @@ final class ClauseText {
             if (target.group() == group) {
                 if (isByNumber) {
                     out.add(Integer.toString(number));
-                } else if (target.expression() instanceof Expr.Var column
-                        && isHidden(out, column)) {
-                    out.qualified(() -> item(out, column));
                 } else {
                     item(out, target.expression());
                 }
@@ -34,9 +31,7 @@ final class ClauseText {
 
     /// Writes an item of GROUP BY, where a name means an input column before a result column.
     static void groupItem(SqlWriter out, Query query, int group) {
-        item(
-                out,
-                query.targets.stream()
+        plainItem(out, query.targets.stream()
                         .filter(target -> target.group() == group)
                         .findFirst()
                         .orElseThrow()
@@ -45,10 +40,10 @@ final class ClauseText {
 
     /// Returns whether a column's bare name would mean a result column with another value.
     private static boolean isHidden(SqlWriter out, Expr.Var column) {
-        var level = out.query();
         if (out.isPrefixing() || column.attribute() <= 0) {
-            return false;
-        }
+return false;
+}
+var level = out.query();
         var name = level.columns().of(column.entry(), column.attribute());
         var targets = level.query.targets.stream().filter(target -> !target.isJunk()).toList();
         for (int i = 0; i < targets.size(); i++) {
@@ -64,6 +59,14 @@ final class ClauseText {
     }
 
     static void item(SqlWriter out, Expr expression) {
+if (expression instanceof Expr.Var column && isHidden(out, column)) {
+out.qualified(() -> plainItem(out, column));
+} else {
+plainItem(out, expression);
+}
+}
+
+private static void plainItem(SqlWriter out, Expr expression) {
         switch (expression) {
             case Expr.Const constant -> LiteralText.write(out, constant, LiteralText.Label.ALWAYS);
             case Expr.Var variable -> ColumnText.write(out, variable, false);
