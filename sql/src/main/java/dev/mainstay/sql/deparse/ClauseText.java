@@ -31,7 +31,9 @@ final class ClauseText {
 
     /// Writes an item of GROUP BY, where a name means an input column before a result column.
     static void groupItem(SqlWriter out, Query query, int group) {
-        plainItem(out, query.targets.stream()
+        plainItem(
+                out,
+                query.targets.stream()
                         .filter(target -> target.group() == group)
                         .findFirst()
                         .orElseThrow()
@@ -41,9 +43,9 @@ final class ClauseText {
     /// Returns whether a column's bare name would mean a result column with another value.
     private static boolean isHidden(SqlWriter out, Expr.Var column) {
         if (out.isPrefixing() || column.attribute() <= 0) {
-return false;
-}
-var level = out.query();
+            return false;
+        }
+        var level = out.query();
         var name = level.columns().of(column.entry(), column.attribute());
         var targets = level.query.targets.stream().filter(target -> !target.isJunk()).toList();
         for (int i = 0; i < targets.size(); i++) {
@@ -59,14 +61,14 @@ var level = out.query();
     }
 
     static void item(SqlWriter out, Expr expression) {
-if (expression instanceof Expr.Var column && isHidden(out, column)) {
-out.qualified(() -> plainItem(out, column));
-} else {
-plainItem(out, expression);
-}
-}
+        if (expression instanceof Expr.Var column && isHidden(out, column)) {
+            out.qualified(() -> plainItem(out, column));
+        } else {
+            plainItem(out, expression);
+        }
+    }
 
-private static void plainItem(SqlWriter out, Expr expression) {
+    private static void plainItem(SqlWriter out, Expr expression) {
         switch (expression) {
             case Expr.Const constant -> LiteralText.write(out, constant, LiteralText.Label.ALWAYS);
             case Expr.Var variable -> ColumnText.write(out, variable, false);

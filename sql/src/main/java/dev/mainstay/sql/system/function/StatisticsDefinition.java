@@ -9,7 +9,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.service.StoredSqlDisplay;
 import dev.mainstay.sql.system.ExtendedStatisticsData;
-import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
