@@ -12,7 +12,6 @@ import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +94,8 @@ final class SchemaFunctions {
     }
 
     private static Iterator<@Nullable Object> keywords(CallSite call) {
-        var words = new ArrayList<>(Seed.of("pg_keywords").rows());
+        var words = new CheckedList<Seed.Row>();
+        words.addAll(Seed.of("pg_keywords").rows());
         if (call.env().catalog().hasShape18()) {
             words.removeIf(row -> row.text("word").equals("recheck"));
             words.addAll(Seed.of("keywords18").rows());
