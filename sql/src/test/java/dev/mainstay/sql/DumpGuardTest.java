@@ -116,4 +116,40 @@ class DumpGuardTest {
             assertThat(client.ask(session, columns)).doesNotContain("!");
         }
     }
+
+    @Test
+    void newerColumns_failADump_andChosenNotNullNamesWarn() {
+        ask(
+                "create table t (a int not null, s int generated always as (a) stored); create"
+                        + " table child () inherits (t); alter table t rename a to b");
+        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+        assertThat(askForColumns()).doesNotContain("!");
+
+        ask("alter table t add c int constraint chosen not null");
+        assertThat(warningsFor("pg_dump", "15", OPENING))
+                .singleElement()
+                .asString()
+                .contains("NOT NULL");
+        ask("alter table child alter s set expression as (-b)");
+        assertThat(askForColumns()).contains("! 0A000", "inherited column s of table child");
+        ask(
+                "alter table child add v int generated always as (b); alter table t alter s set"
+                        + " expression as (b)");
+        assertThat(askForColumns()).contains("! 0A000", "virtual generated column v");
+        ask("alter table child drop v, add n int, add not null n not valid");
+        assertThat(askForColumns()).contains("! 0A000", "NOT NULL NOT VALID on column n");
+    }
+
+    /// Sends the query by which pg_dump asks for the columns of the table `child`.
+    private String askForColumns() {
+        var oid = ask("select 'child'::regclass::oid").lines().findFirst().orElseThrow();
+        var client = new TextClient();
+        try (var session = server.open(client)) {
+            client.ask(session, "begin isolation level repeatable read; select 1");
+            return client.ask(
+                    session,
+                    "SELECT\na.attrelid,\na.attnum,\n1 FROM unnest('{%s}'::pg_catalog.oid[]) AS src(tbloid), pg_attribute a LIMIT 0"
+                            .formatted(oid));
+        }
+    }
 }

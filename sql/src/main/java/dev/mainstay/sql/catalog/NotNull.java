@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.kind.Copyable;
+import dev.mainstay.sql.kind.LetterCode;
 import dev.mainstay.statemachine.Feature;
 import java.util.Objects;
 
@@ -8,19 +9,38 @@ import java.util.Objects;
 /// [NotNullConstraint] derives the rest.
 ///
 /// @param name empty for the default name
-/// @param isInheritedOnly whether the table has the constraint only because a parent has it
+/// @param origin whether the table has the constraint only because a parent has it
 /// @param comment empty if there is none
 @Copyable
 public record NotNull(
-        String name,
-        boolean isNotValid,
-        boolean isNoInherit,
-        boolean isInheritedOnly,
-        String comment)
+        String name, boolean isNotValid, boolean isNoInherit, Origin origin, String comment)
         implements NotNullBuilder.With {
 
+    public enum Origin implements LetterCode {
+        /// Inherited in a partition, and local in any other table.
+        USUAL('u'),
+        LOCAL('l'),
+        INHERITED('i');
+
+        private final char letter;
+
+        Origin(char letter) {
+            this.letter = letter;
+        }
+
+        @Override
+        public char letter() {
+            return letter;
+        }
+    }
+
     /// The usual constraint, and the only one of releases up to 0.3.
-    public static final NotNull PLAIN = new NotNull("", false, false, false, "");
+    public static final NotNull PLAIN = new NotNull("", false, false, Origin.USUAL, "");
+
+    /// Returns whether the constraint goes when the parents drop theirs.
+    public boolean isInheritedOnly(boolean isPartition) {
+        return origin == Origin.INHERITED || (origin == Origin.USUAL && isPartition);
+    }
 
     static void write(CatalogFieldWriter to, NotNull notNull) {
         to.since(Feature.NOT_NULL_CONSTRAINTS)
@@ -31,7 +51,7 @@ public record NotNull(
         to.text(notNull.name)
                 .flag(notNull.isNotValid)
                 .flag(notNull.isNoInherit)
-                .flag(notNull.isInheritedOnly)
+                .letter(notNull.origin.letter())
                 .text(notNull.comment);
     }
 
@@ -40,6 +60,11 @@ public record NotNull(
     }
 
     private static NotNull readFields(CatalogFieldReader from) {
-        return new NotNull(from.name(), from.flag(), from.flag(), from.flag(), from.text());
+        return new NotNull(
+                from.name(),
+                from.flag(),
+                from.flag(),
+                LetterCode.find(Origin.values(), from.letter()),
+                from.text());
     }
 }

@@ -130,7 +130,7 @@ public record NotNullConstraint(int oid, String name, Column column) {
 
     /// Returns whether the table would keep the constraint if its parents dropped theirs.
     public boolean isLocal(CatalogView catalog, Relation table) {
-        return !(details().isInheritedOnly() || table.inheritance().isPartition())
+        return !details().isInheritedOnly(table.inheritance().isPartition())
                 || sources(catalog, table, column.name()) == 0;
     }
 

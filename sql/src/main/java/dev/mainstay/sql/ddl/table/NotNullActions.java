@@ -75,8 +75,7 @@ final class NotNullActions {
         }
         if (column.rejectsNull()) {
             validate(column);
-            constraints.put(
-                    column, table.column(column.name()).notNull().withIsInheritedOnly(false));
+            constraints.makeLocal(column);
         } else {
             constraints.define(column, null, NotNull.PLAIN);
             table.notNull.add(column.number());
@@ -135,7 +134,7 @@ final class NotNullActions {
                             "A not-null constraint named \"%s\" already exists for this column."
                                     .formatted(known));
         }
-        constraints.put(column, column.notNull().withIsInheritedOnly(false));
+        constraints.makeLocal(column);
     }
 
     /// Refuses a new constraint for which the column's own cannot stand.
@@ -209,7 +208,7 @@ final class NotNullActions {
                     own,
                     NotNull.PLAIN
                             .withName(inherited.name())
-                            .withIsInheritedOnly(true)
+                            .withOrigin(NotNull.Origin.INHERITED)
                             .withIsNotValid(inherited.details().isNotValid()));
             table.checkNotNullAgain(table.column(own.name()));
             return;
@@ -226,7 +225,7 @@ final class NotNullActions {
     void disinherit(String name) {
         var own = table.draft.column(name);
         if (own != null
-                && (own.notNull().isInheritedOnly() || table.draft.bound != null)
+                && own.notNull().isInheritedOnly(table.draft.bound != null)
                 && !isInherited(own)
                 && !constraints.isInPrimaryKey(own)) {
             drop(own);

@@ -55,11 +55,20 @@ public final class NotNullDdl {
             stored = details.withName("");
         }
         if (!ddl.allows(Feature.NOT_NULL_CONSTRAINTS)) {
-            stored = stored.withName("").withIsInheritedOnly(false);
+            stored = stored.withName("").withOrigin(NotNull.Origin.USUAL);
         }
         int at = column.number() - 1;
         table.columns.set(
                 at, table.columns.get(at).withIsNotNull(!details.isNotValid()).withNotNull(stored));
+    }
+
+    /// Makes a column's constraint the table's own.
+    void makeLocal(Column column) {
+        put(column, table.columns.get(column.number() - 1).notNull().withOrigin(local()));
+    }
+
+    private NotNull.Origin local() {
+        return table.bound == null ? NotNull.Origin.USUAL : NotNull.Origin.LOCAL;
     }
 
     /// Gives a column a constraint of the table's own.
@@ -80,7 +89,7 @@ public final class NotNullDdl {
                                         NotNullConstraint.LABEL,
                                         table.namespace,
                                         table.constraintNames());
-        put(column, details.withName(chosen));
+        put(column, details.withName(chosen).withOrigin(local()));
         if (name != null
                 && !ddl.allows(Feature.NOT_NULL_CONSTRAINTS)
                 && !name.equals(nameOf(column))) {
@@ -159,14 +168,17 @@ public final class NotNullDdl {
                     .withDetail("The column has an inherited not-null constraint.");
         }
         if (!own.isNotNull()) {
-            put(own, NotNull.PLAIN.withName(inherited.name()).withIsInheritedOnly(true));
+            put(own, NotNull.PLAIN.withName(inherited.name()).withOrigin(NotNull.Origin.INHERITED));
         }
     }
 
-    /// Refuses a new parent whose column has a constraint that the table lacks.
+    /// Merges the constraint of a new parent's column with the one that the table must have.
     void link(Column inherited) {
         var own = requireNonNull(table.column(inherited.name()));
         if (!inherited.passesNotNullDown()) {
+            if (own.rejectsNull() && table.bound != null) {
+                makeLocal(own);
+            }
             return;
         }
         if (!own.rejectsNull()) {
@@ -181,15 +193,19 @@ public final class NotNullDdl {
                                     own.notNull().isNoInherit() ? "non-inherited" : "NOT VALID",
                                     table.name));
         }
+        if (table.bound != null) {
+            put(own, own.notNull().withOrigin(NotNull.Origin.USUAL));
+        }
     }
 
     /// Makes the constraints local that no parent passes down any longer.
     void keepOrphans() {
         var now = table.build();
         for (var column : now.columns()) {
-            if (column.notNull().isInheritedOnly()
+            if (column.rejectsNull()
+                    && column.notNull().origin() != local()
                     && NotNullConstraint.sources(ddl.view(), now, column.name()) == 0) {
-                put(column, column.notNull().withIsInheritedOnly(false));
+                makeLocal(column);
             }
         }
     }
