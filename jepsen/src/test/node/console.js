@@ -168,6 +168,22 @@ async function showsTheBackups() {
   await photograph('backups');
 }
 
+async function findsUnusedIndexesAndListsJobs() {
+  await admin.query('CREATE INDEX used_elsewhere ON notes (n)');
+  const reader = await connect(third);
+  await reader.query('SET enable_seqscan = off; SELECT * FROM notes WHERE n = 1');
+  await open('Databases');
+  await see('public.stock', region('Largest tables'));
+  const unused = region('Indexes').getByRole('table').first();
+  await see('stock_note_idx', unused);
+  assert.doesNotMatch(await unused.innerText(), /used_elsewhere|stock_pkey/);
+  await photograph('databases');
+  await open('Nodes');
+  await see(/\d+\.\d+\.\d+$/, region('Versions'));
+  await see('sample load', region('Background jobs'));
+  await photograph('nodes');
+}
+
 async function switchesOverAndSeesTheLeaderDie() {
   await open('Overview');
   await act(`Switch over to ${third.name}`);
@@ -180,7 +196,11 @@ async function switchesOverAndSeesTheLeaderDie() {
   await photograph('failovers');
   await open('Overview');
   await see(`${third.name} down`, region('Topology'));
+  await see(third.name, region('Load'));
   await photograph('leader-killed');
+  await open('7 days');
+  await see(third.name, region('Load'));
+  await photograph('week');
 }
 
 async function worksWithoutAMajority() {
@@ -206,7 +226,7 @@ async function worksWithoutAMajority() {
     page.on('request', (request) => request.url().startsWith(viewed.origin) || complaints.push(request.url()));
     page.on('response', (response) => [404, 500].includes(response.status()) && complaints.push(response.url()));
     for (const step of [prepare, signsOnWithASqlRole, refusesOtherSites, findsAndCancelsABlocker, showsCommitsThatWaitForAStandby,
-      showsTheBackups, switchesOverAndSeesTheLeaderDie, worksWithoutAMajority]) {
+      showsTheBackups, findsUnusedIndexesAndListsJobs, switchesOverAndSeesTheLeaderDie, worksWithoutAMajority]) {
       console.log(`${Math.round(process.uptime())} s: ${step.name}`);
       await step();
     }

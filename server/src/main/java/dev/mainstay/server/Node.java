@@ -331,8 +331,6 @@ public final class Node implements AutoCloseable {
         SqlThreads.execute("sql-warmup", () -> sql.warmUp(threads::isStopping));
         core.addJobs(jobs);
         jobs.everywhere("hold log for archive", archiver::runUpkeep).every(Duration.ofMillis(500));
-        var disk = config.directory().toFile();
-        jobs.everywhere("sample load", () -> sql.sessions().load().sample(disk.getUsableSpace()));
         if (tls != null) {
             jobs.everywhere("reload certificates", this::recheckCertificates)
                     .every(Duration.ofSeconds(10));

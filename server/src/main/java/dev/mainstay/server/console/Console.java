@@ -91,7 +91,7 @@ public final class Console implements HttpHandler {
         if (exchange.getRequestMethod().equals("GET")) {
             return name.equals("node")
                     ? GSON.toJson(Map.of("name", config.name()))
-                    : sql.report(signOns.require(exchange), name);
+                    : sql.report(signOns.require(exchange), name, arguments(exchange));
         }
         var fields = fields(exchange);
         return switch (name) {
@@ -107,6 +107,12 @@ public final class Console implements HttpHandler {
             }
             default -> sql.act(signOns.require(exchange), name, fields);
         };
+    }
+
+    /// Returns the arguments of a report, which follow its name as in `?60&3600`.
+    private static String[] arguments(HttpExchange exchange) {
+        var query = exchange.getRequestURI().getQuery();
+        return query == null ? new String[0] : query.split("&", -1);
     }
 
     private void requireSafeTransport(HttpExchange exchange) throws HttpRefusal {

@@ -50,12 +50,19 @@ final class ConsoleSql {
     }
 
     /// Runs the query in the resource `reports/NAME.sql`.
-    String report(SignOns.User user, String name)
+    ///
+    /// @param arguments the texts of `$1`, `$2` and so on
+    String report(SignOns.User user, String name, String... arguments)
             throws IOException, HttpRefusal, InterruptedException {
         if (!name.matches("[a-z]+")) {
             throw ConsoleFiles.notFound();
         }
-        return run(user, new String(ConsoleFiles.resource("reports/" + name + ".sql"), UTF_8));
+        var query = new String(ConsoleFiles.resource("reports/" + name + ".sql"), UTF_8);
+        int count = arguments.length;
+        if (query.contains("$" + (count + 1)) || (count > 0 && !query.contains("$" + count))) {
+            throw new HttpRefusal(400, "the report has another number of arguments");
+        }
+        return run(user, query, arguments);
     }
 
     /// Runs an action. The SQL functions check the privileges and write the audit log.

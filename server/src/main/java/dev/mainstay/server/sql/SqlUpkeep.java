@@ -97,6 +97,8 @@ final class SqlUpkeep implements AutoCloseable {
         boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
         jobs.everywhere("raise format", () -> raiseFormat(isFounder));
         jobs.everywhere("sample position", cluster::samplePosition);
+        new LoadRecorder(sessions.load(), gateway, cluster, identity.directory())
+                .addJobs(jobs, identity.member().name());
         jobs.everywhere("discard intents", transactions.store()::runUpkeep);
         jobs.everywhere("delay replay", this::delayReplay);
         jobs.everywhere("watch sessions", () -> watchSessions(node.remoteSessions()));
@@ -303,5 +305,6 @@ final class SqlUpkeep implements AutoCloseable {
     @Override
     public void close() {
         subscriptions.close();
+        sessions.load().close();
     }
 }

@@ -109,7 +109,7 @@ public final class Metrics implements Gauges {
     }
 
     /// Returns the resident memory from `/proc`; NaN on systems without it.
-    private static double residentBytes() {
+    public static double residentBytes() {
         try (var lines = Files.lines(Path.of("/proc/self/status"))) {
             return lines.filter(line -> line.startsWith("VmRSS:"))
                     .mapToDouble(line -> 1024 * Double.parseDouble(line.replaceAll("\\D", "")))

@@ -106,17 +106,27 @@ final class ClusterRelations {
                         text("error")));
     }
 
+    private static Relation samples(int number, String name) {
+        var specs = new ArrayList<>(List.of(text("member"), timestamp("at")));
+        add(specs, Oids.FLOAT8, "transactions_per_second errors_per_second commit_ms");
+        add(specs, Oids.INT8, "disk_free_bytes");
+        add(specs, Oids.FLOAT8, "statement_p50_ms statement_p99_ms commit_p50_ms commit_p99_ms");
+        add(specs, Oids.FLOAT8, "cpu_cores");
+        add(specs, Oids.INT8, "memory_bytes heap_bytes");
+        return relation(number, name, specs.toArray(ColumnSpec[]::new));
+    }
+
     private static List<Relation> load() {
         return List.of(
+                samples(31, "load_history"),
+                samples(34, "load_by_minute"),
                 relation(
-                        31,
-                        "load_history",
+                        35,
+                        "index_scans",
                         text("member"),
-                        timestamp("at"),
-                        new ColumnSpec("transactions_per_second", Oids.FLOAT8),
-                        new ColumnSpec("errors_per_second", Oids.FLOAT8),
-                        new ColumnSpec("commit_ms", Oids.FLOAT8),
-                        new ColumnSpec("disk_free_bytes", Oids.INT8)),
+                        new ColumnSpec("indexrelid", Oids.OID),
+                        new ColumnSpec("idx_scan", Oids.INT8),
+                        timestamp("since")),
                 relation(
                         32,
                         "progress",

@@ -52,6 +52,14 @@ public sealed interface MemberRequest {
         }
     }
 
+    /// Asks for the member's own samples of load.
+    ///
+    /// @param firstStep the time of the first, in minutes or in steps of two seconds since 2000
+    record LoadSamples(boolean isByMinute, int firstStep) implements AboutSessions {}
+
+    /// Asks how often the member has scanned the indexes of a database.
+    record IndexScans(int database) implements AboutSessions {}
+
     /// Asks for the states of the member's background jobs.
     record JobStates() implements MemberRequest {}
 
@@ -75,6 +83,9 @@ public sealed interface MemberRequest {
                 storages.forEach((own, loaded) -> text.append(" " + own + " " + loaded));
                 yield utf8(text.toString());
             }
+            case LoadSamples(var isByMinute, var step) ->
+                    utf8((isByMinute ? "load by minute " : "load ") + step);
+            case IndexScans(var database) -> utf8("index scans " + database);
             case JobStates _ -> utf8("jobs");
             case LogProgress _ -> utf8("progress");
             case ScanRange(var payload) -> {
@@ -116,6 +127,9 @@ public sealed interface MemberRequest {
                     numbers.length == 1
                             ? new SignalSession(Signal.valueOf(verb), numbers[0])
                             : null;
+            case "load", "load by minute" ->
+                    numbers.length == 1 ? new LoadSamples(!verb.equals("load"), numbers[0]) : null;
+            case "index scans" -> numbers.length == 1 ? new IndexScans(numbers[0]) : null;
             case "stop subscription" ->
                     numbers.length == 1 ? new StopSubscription(numbers[0]) : null;
             case "add-loaded-keys", "withdraw-loaded-keys" -> {

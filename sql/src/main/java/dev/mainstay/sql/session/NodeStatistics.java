@@ -1,6 +1,8 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.session.load.DurationHistogram;
+import dev.mainstay.sql.session.load.LoadMeter;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -24,17 +26,17 @@ public final class NodeStatistics {
     private final Durations statements = new Durations();
     private final Durations commits = new Durations();
 
-    /// The number and the sum of some durations.
+    /// The number and the distribution of some durations.
     public static final class Durations {
         final LongAdder count = new LongAdder();
-        final LongAdder nanos = new LongAdder();
+        private final DurationHistogram histogram = new DurationHistogram();
 
         /// Volatile: written by the thread that starts the node.
         private volatile LongConsumer observer = _ -> {};
 
         /// Passes every later duration, in nanoseconds, to a histogram.
-        public void observe(LongConsumer histogram) {
-            observer = histogram;
+        public void observe(LongConsumer metric) {
+            observer = metric;
         }
 
         public long count() {
@@ -43,7 +45,7 @@ public final class NodeStatistics {
 
         void add(long duration) {
             count.increment();
-            nanos.add(duration);
+            histogram.add(duration);
             observer.accept(duration);
         }
     }
@@ -98,6 +100,14 @@ public final class NodeStatistics {
     public synchronized long total(Total total) {
         return total.in(dropped).sum()
                 + databases.values().stream().mapToLong(one -> total.in(one).sum()).sum();
+    }
+
+    LoadMeter meter() {
+        return new LoadMeter(
+                () -> total(Total.COMMITS) + total(Total.ROLLBACKS),
+                () -> errors.values().stream().mapToLong(LongAdder::sum).sum(),
+                statements.histogram,
+                commits.histogram);
     }
 
     void countError(SqlState state) {

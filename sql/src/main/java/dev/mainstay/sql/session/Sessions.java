@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.session.admission.AdmissionControl;
+import dev.mainstay.sql.session.load.LoadHistory;
 import dev.mainstay.sql.session.notify.NotificationBroadcast;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.txn.TransactionManager;
@@ -59,7 +60,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final AdmissionControl admission;
     private final long startMicros = SessionClock.micros();
     private final NodeStatistics statistics = new NodeStatistics();
-    private final LoadHistory load = new LoadHistory(statistics);
+    private final LoadHistory load = new LoadHistory(statistics.meter(), SessionClock::micros);
     public final StatementTimes statements = new StatementTimes();
 
     /// The status of this node's subscription workers, by process id.
@@ -212,7 +213,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return transactions;
     }
 
-    Engine engine() {
+    public Engine engine() {
         return engine;
     }
 

@@ -26,7 +26,7 @@
 /// - Requests to other members: [MemberRows], [SessionSignals], [SubscriptionSignals],
 ///   [LoadedKeySignals], [OpenSnapshots].
 /// - What sessions record for monitoring: [SessionActivity], [StatementTimes], [DatabaseCounters],
-///   [NodeStatistics], [LoadHistory], [SubscriptionStatus], [AuditedChange].
+///   [NodeStatistics], [SubscriptionStatus], [AuditedChange].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked

@@ -126,6 +126,8 @@ public final class SystemCatalog implements SystemTables {
         tables.put("ha.locks", served("ha.locks"));
         tables.put("ha.jobs", served("ha.jobs"));
         tables.put("ha.load_history", served("ha.load_history"));
+        tables.put("ha.load_by_minute", served("ha.load_by_minute"));
+        tables.put("ha.index_scans", served("ha.index_scans"));
         tables.put("ha.progress", served("ha.progress"));
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
         tables.put("ha.stat_statements", served("ha.stat_statements"));

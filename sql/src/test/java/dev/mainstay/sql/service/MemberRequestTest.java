@@ -43,6 +43,9 @@ class MemberRequestTest {
         assertWire(new StopSubscription(-5), "stop subscription -5");
         assertWire(new LoadedKeys(true, Map.of(1, -2)), "add-loaded-keys 1 -2");
         assertWire(new LoadedKeys(false, Map.of()), "withdraw-loaded-keys");
+        assertWire(new MemberRequest.LoadSamples(false, 0), "load 0");
+        assertWire(new MemberRequest.LoadSamples(true, 7), "load by minute 7");
+        assertWire(new MemberRequest.IndexScans(5), "index scans 5");
         assertWire(new JobStates(), "jobs");
         assertWire(new LogProgress(), "progress");
     }

@@ -1,23 +1,25 @@
 // Signs on, shows the page that the address names, and keeps it current.
 //
 // A page is a list of sections. A section has a `title`, the names of its `reports`, and either
-// `render(...reports)`, which returns its content, or `draw(element, ...reports)`.
+// `render(...reports)`, which returns its content, or `draw(element, ...reports)`. It may have
+// `controls`, and the `seconds` between two refreshes. The address `#PAGE/TEXT` passes a page the text.
 
 import activity from './activity.js';
 import { call, context, hasToken, signOff, signOn } from './api.js';
 import backups from './backups.js';
+import databases from './databases.js';
 import { byId, el, note, update } from './dom.js';
 import failovers from './failovers.js';
 import { healthBanner, silenceBanner } from './health.js';
+import nodes from './nodes.js';
 import overview from './overview.js';
 
-const PAGES = new Map(Object.entries({ overview, failovers, activity, backups }));
-const REFRESH_MILLIS = 2000;
+const PAGES = new Map(Object.entries({ overview, failovers, activity, databases, nodes, backups }));
 
 /** Rises whenever the page changes, which ends the refreshing of the page before. */
 let generation = 0;
 
-async function keepCurrent(reports, show, showError) {
+async function keepCurrent(reports, show, showError, seconds = 2) {
   const own = generation;
   for (let isFirst = true; own === generation; isFirst = false) {
     const isWanted = () => own === generation && (isFirst || !(document.hidden || byId('paused').checked));
@@ -29,11 +31,11 @@ async function keepCurrent(reports, show, showError) {
       if (error.status === 401) showSignOn(error.message);
       else showError(error);
     }
-    await new Promise((resolve) => setTimeout(resolve, REFRESH_MILLIS));
+    await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
   }
 }
 
-function startSection({ title, reports, render, draw }) {
+function startSection({ title, controls, reports, seconds, render, draw }) {
   const loading = note('Loading …');
   const body = el('div', {}, loading);
   const problem = el('p', { class: 'error' });
@@ -46,8 +48,8 @@ function startSection({ title, reports, render, draw }) {
     setProblem('');
     if (draw) draw(body, ...results);
     else update(body, render(...results));
-  }, (error) => setProblem(error.message));
-  return el('section', { class: 'card', 'aria-label': title }, el('h2', {}, title), problem, body);
+  }, (error) => setProblem(error.message), seconds);
+  return el('section', { class: 'card', 'aria-label': title }, el('h2', {}, title), controls, problem, body);
 }
 
 function setSignedOn(isSignedOn) {
@@ -59,12 +61,13 @@ function setSignedOn(isSignedOn) {
 function showPage() {
   setSignedOn(true);
   byId('outcome').replaceChildren();
-  const name = PAGES.has(location.hash.slice(1)) ? location.hash.slice(1) : 'overview';
-  document.querySelectorAll('nav a').forEach((link) => { link.ariaCurrent = link.hash === `#${name}` ? 'page' : null; });
+  const [wanted, argument] = location.hash.slice(1).split('/');
+  const name = PAGES.has(wanted) ? wanted : 'overview';
+  document.querySelectorAll('header nav a').forEach((link) => { link.ariaCurrent = link.hash === `#${name}` ? 'page' : null; });
   keepCurrent(['health'],
     ([health]) => update(byId('health'), healthBanner(health)),
     (error) => update(byId('health'), silenceBanner(error)));
-  byId('page').replaceChildren(...PAGES.get(name)().map(startSection));
+  byId('page').replaceChildren(...PAGES.get(name)(argument).map(startSection));
 }
 
 function showSignOn(message) {

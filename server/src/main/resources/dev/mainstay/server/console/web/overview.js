@@ -1,4 +1,4 @@
-// The page Overview: who follows whom, and the load of the last minutes.
+// The page Overview: who follows whom, and the history of load.
 
 import { switchoverButton } from './actions.js';
 import { context } from './api.js';
@@ -53,7 +53,28 @@ function topology(members, upstreams, senders, slots) {
   return el('ul', { class: 'tree' }, [...nodes.filter(({ upstream }) => !upstream), ...nodes].map(draw));
 }
 
-export default () => [
+const MINUTES = { hour: '2-digit', minute: '2-digit' };
+const PERIODS = [
+  { name: '', label: '10 minutes', step: 2, clock: { timeStyle: 'medium' } },
+  { name: 'hours', label: '6 hours', step: 60, length: 6 * 3600, clock: MINUTES },
+  { name: 'day', label: '24 hours', step: 240, length: 86400, clock: MINUTES },
+  { name: 'week', label: '7 days', step: 1800, length: 7 * 86400, clock: { weekday: 'short', ...MINUTES } },
+];
+
+function load(chosen) {
+  const period = PERIODS.find(({ name }) => name === chosen) ?? PERIODS[0];
+  const link = (each) =>
+    el('a', { href: `#overview/${each.name}`, 'aria-current': each === period }, each.label);
+  return {
+    title: 'Load',
+    controls: el('nav', { 'aria-label': 'Period' }, PERIODS.map(link)),
+    reports: [period.length ? `history?${period.step}&${period.length}` : 'load', 'failovers'],
+    seconds: period.length ? 30 : 2,
+    draw: loadPlots(period),
+  };
+}
+
+export default (period) => [
   { title: 'Topology', reports: ['members', 'topology', 'senders', 'slots'], render: topology },
-  { title: 'The last ten minutes', reports: ['load'], draw: loadPlots() },
+  load(period),
 ];

@@ -17,6 +17,7 @@ import dev.mainstay.sql.session.SessionSignals;
 import dev.mainstay.sql.session.SessionSlots;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.session.SubscriptionSignals;
+import dev.mainstay.sql.session.load.LoadHistory;
 import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Numeric;
@@ -59,7 +60,10 @@ public final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> completed(activities(context.node));
             case "pg_stat_replication" -> completed(senders());
             case "ha.activity" -> completed(fromAllMembers(SessionReport.ACTIVITY));
-            case "ha.load_history" -> loadHistory();
+            case "ha.load_history" -> LoadViews.recent(context);
+            case "ha.load_by_minute" -> LoadViews.byMinute(context);
+            case "ha.index_scans" ->
+                    fromAllMembers(new MemberRequest.IndexScans(context.view().databaseOid()));
             case "ha.jobs" ->
                     JobView.visible(
                             fromAllMembers(new MemberRequest.JobStates()),
@@ -111,14 +115,6 @@ public final class SessionViews implements ServerRows {
         row.put("last_failed_time", counts.failedMicros());
         row.put(RESET, started());
         return row;
-    }
-
-    private List<Map<String, @Nullable Object>> loadHistory() {
-        var rows = fromAllMembers(SessionReport.LOAD_HISTORY);
-        if (!context.identity.isMemberOf(READ_ALL_STATS)) {
-            rows.forEach(row -> row.remove("disk_free_bytes"));
-        }
-        return rows;
     }
 
     private long started() {
@@ -174,7 +170,10 @@ public final class SessionViews implements ServerRows {
             case SessionReport.LOCKS -> new LockView(sessions, null).rows();
             case SessionReport.STATEMENTS -> sessions.statements.shortRows();
             case SessionReport.SUBSCRIPTIONS -> SubscriptionSignals.handle(sessions, request);
-            case SessionReport.LOAD_HISTORY -> sessions.load().rows();
+            case SessionReport.LOAD_HISTORY ->
+                    sessions.load().own(LoadHistory.Resolution.SECONDS, 0);
+            case MemberRequest.LoadSamples samples -> LoadViews.answer(sessions, samples);
+            case MemberRequest.IndexScans(var database) -> LoadViews.indexScans(sessions, database);
             case SessionReport.RUNNING_COMMANDS -> ProgressViews.tasks(sessions);
             case SessionReport.ACTIVE_SLOTS -> SessionSlots.activeRows(sessions);
             case SessionReport.OPEN_SNAPSHOTS -> OpenSnapshots.rows(sessions);

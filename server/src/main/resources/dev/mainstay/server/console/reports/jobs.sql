@@ -1,0 +1,1 @@
+SELECT * FROM ha.jobs ORDER BY name, member
