@@ -89,6 +89,7 @@ public final class DdlStatement {
             beginStorage(relation);
         }
         var before = editor.current(object);
+        new TemporaryObjects(this).checkMove(before, object);
         editor.put(object);
         new OwnerGrants(this).follow(before, object);
         new ScriptMembers(this).afterPut(object, before == null);
