@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.table;
 
+import dev.mainstay.sql.ast.TableElement.Attributes;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
@@ -151,17 +152,30 @@ public final class CreateTable {
                 }
                 keys.add(new KeyConstraintDdl.KeySpec(constraint, on));
             }
-            case CHECK -> checks.add(constraint);
+            case CHECK -> checks.add(valid(constraint));
             case FOREIGN -> {
                 var key = constraint.fk();
                 boolean isOfTable = key != null && !key.fkAttrs().isEmpty();
                 references.add(
-                        new Referring(constraint, key != null && isOfTable ? key.fkAttrs() : on));
+                        new Referring(
+                                valid(constraint), key != null && isOfTable ? key.fkAttrs() : on));
             }
             case EXCLUSION -> exclusions.add(constraint);
             case NULL, NOTNULL, DEFAULT, IDENTITY, GENERATED -> {
                 assert constraint.contype() != ConstrType.CHECK;
             }
         }
+    }
+
+    /// Takes NOT VALID away, because a new table has no row that could violate the constraint.
+    private static Constraint valid(Constraint constraint) {
+        var written = constraint.attributes();
+        return constraint.withAttributes(
+                new Attributes(
+                        written.deferrable(),
+                        written.initdeferred(),
+                        written.isNoInherit(),
+                        false,
+                        written.isEnforced()));
     }
 }

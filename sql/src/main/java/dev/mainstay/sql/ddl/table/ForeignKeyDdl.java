@@ -95,9 +95,7 @@ final class ForeignKeyDdl {
                         .withIsDeferred(constraint.attributes().initdeferred())
                         .withIsValidated(!constraint.attributes().skipValidation())
                         .enforced(constraint.attributes().isEnforced());
-        if (table.partitionKey != null
-                && !added.isValidated()
-                && ddl.view().relation(table.oid) != null) {
+        if (table.partitionKey != null && !added.isValidated()) {
             ddl.context.transactions().require(Feature.NEWER_CONSTRAINTS);
         }
         table.constraints.add(added);

@@ -201,29 +201,23 @@ public final class InheritanceRules {
 
     /// Refuses a NOT NULL that ONLY has given to a partitioned table, unless the partitions have
     /// it.
-    void checkNotNull(List<String> columns) {
+    void checkNotNull(List<NotNullConstraint> gained) {
         for (var partition :
                 table.isPartitioned() ? catalog.children(table.oid()) : List.<Relation>of()) {
-            for (var name : columns) {
-                if (!requireNonNull(partition.column(name)).isNotNull()
-                        && !isNotValid(name, partition)) {
+            for (var constraint : gained) {
+                var own = partition.requireColumn(constraint.column().name());
+                if (!own.rejectsNull()) {
                     throw SqlErrors.invalidTable("constraint must be added to child tables too")
                             .withDetail(
                                     "Column \"%s\" of relation \"%s\" is not already NOT NULL."
-                                            .formatted(name, partition.name()))
+                                            .formatted(own.name(), partition.name()))
                             .withHint(WITHOUT_ONLY);
                 }
+                refuseIf(
+                        constraint.column().isNotNull() && !own.isNotNull(),
+                        "constraint must be validated on child tables too");
             }
         }
-    }
-
-    /// Returns whether the table and a partition both have a NOT NULL that is not valid.
-    private boolean isNotValid(String column, Relation partition) {
-        return requireNonNull(catalog.relation(table.oid()))
-                        .requireColumn(column)
-                        .notNull()
-                        .isNotValid()
-                && partition.requireColumn(column).rejectsNull();
     }
 
     static void checkNotInKey(Relation table, String name, String verb) {

@@ -64,7 +64,7 @@ final class RecursiveAlter {
         descendants.forEach(
                 table -> alter(ddl.current(table.oid()), this::applyToChild, this::takeOverRules));
         if (isOnly) {
-            rules.checkNotNull(gainedNotNull().stream().map(one -> one.column().name()).toList());
+            rules.checkNotNull(gainedNotNull());
             new PartitionDdl(ddl).invalidateNewIndexes(root);
             ddl.view().children(root.oid()).forEach(this::keepOrphans);
         } else {
