@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,28 @@ class NotNullNamesTest {
         assertThat(names("u")).isEqualTo("u_z_not_null u_b_not_null u_c_not_null");
         run("alter table u rename to t; alter table t drop constraint u_z_not_null");
         assertThat(names("t")).isEqualTo("u_b_not_null u_c_not_null");
+    }
+
+    @Test
+    void duringAnUpgrade_childrenKeepTheGenerationExpressionOfTheirParent() {
+        replica.setFormat(3);
+        run(
+                """
+                create table p (k int, g int generated always as (k) stored) partition by list (k);
+                create table same (like p including generated); create table other (like same including generated);
+                alter table other alter g set expression as (-k); alter table p attach partition same for values in (1)
+                """);
+        var changes =
+                List.of(
+                        "alter table only p alter g set expression as (k + 1)",
+                        "alter table same alter g set expression as (k + 2)",
+                        "alter table p attach partition other for values in (2)",
+                        "create table own partition of p (g generated always as (0) stored)"
+                                + " default");
+        changes.forEach(sql -> assertThat(ask(sql)).as(sql).contains("! 55000"));
+
+        replica.setFormat(4);
+        changes.forEach(this::run);
     }
 
     @Test

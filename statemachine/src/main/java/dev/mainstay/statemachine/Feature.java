@@ -130,7 +130,8 @@ public enum Feature {
     FIELD_NAMES(4, "field names in a stored query"),
 
     /// Stored SQL has a form, calls a built-in function or reads a catalog that PostgreSQL 15
-    /// lacks; or a stored setting is `ha.postgres_version`.
+    /// lacks; a child has its own generation expression; or a stored setting is
+    /// `ha.postgres_version`.
     NEWER_SQL(4, "SQL of PostgreSQL 16 or later in a stored definition"),
 
     /// Temporal keys, constraints that are NOT ENFORCED, and the exclusion constraints and NOT
