@@ -129,6 +129,7 @@ final class StatementPlanner {
         var context = new SessionPlanContext(env, tables, inliner, new Object[0]);
         var policies = new PolicyRewrite(env);
         long start = System.nanoTime();
+        boolean isDiagnostic = DiagnosticQuery.matches(query, parameterTypes, catalog);
         inliner.expandFrom(query);
         policies.apply(query);
         try {
@@ -157,6 +158,7 @@ final class StatementPlanner {
                     List.copyOf(inliner.routines()),
                     dependencies,
                     proof,
+                    isDiagnostic,
                     SpeculativeStatements.includes(query, plan, proof),
                     policies.choices(),
                     System.nanoTime(),

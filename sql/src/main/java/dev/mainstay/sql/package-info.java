@@ -3,7 +3,7 @@
 ///
 /// - Planning: [StatementPlanner], [PlannedStatement], [PlanCache], [PlanValidity], [RoutinePlans],
 ///   [SessionPlanContext], [CursorKeys], [PastTableLookup], [StrictReadExemptions],
-///   [SpeculativeStatements].
+///   [DiagnosticQuery], [SpeculativeStatements].
 /// - One plan for statements that differ in constants: [StatementTemplate], [SharedPlan],
 ///   [SharedPlans].
 /// - The locks of a statement: [StatementLocks], [PartitionLocks].

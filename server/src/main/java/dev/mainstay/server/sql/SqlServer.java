@@ -156,6 +156,7 @@ public final class SqlServer implements AutoCloseable {
         var others = new CancelForwarder(gateway::membership, identity.member());
         var port = openPort(config, sessions, authenticators, rules, others);
         var leaderWait = leaderWait(config, gateway, dependencies);
+        store.watchLeader(leaderWait::isLed);
         port.setConnectionWaits(store::admit, leaderWait::await);
         var analyze = engine.autoAnalyze(sessions, catalogs);
         var upkeep = new SqlUpkeep(gateway, formats, transactions, cluster, sessions, analyze);

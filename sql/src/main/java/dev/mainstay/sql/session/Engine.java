@@ -223,6 +223,10 @@ public interface Engine {
         /// Returns when the statement's snapshot must be proven fresh.
         ReadProof proof();
 
+        /// Whether the statement only reports on the node or the cluster, and so may do without a
+        /// proof that cannot be had.
+        boolean isDiagnostic();
+
         /// Whether the statement may run before the transaction's predecessors have committed: see
         /// `Predecessors`.
         boolean isSpeculative();

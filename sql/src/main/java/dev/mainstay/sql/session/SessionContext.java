@@ -219,6 +219,16 @@ public final class SessionContext {
         unproven = proof.isDeferred() ? statement : -1;
     }
 
+    /// Begins a client's statement for [DiagnosticReads], and waits for nothing.
+    void beginDiagnosticStatement() {
+        statement++;
+        postponed.forget();
+        env.begin(block.beginDiagnosticStatement());
+        cancellation.checkReason();
+        isProvenSince = false;
+        unproven = -1;
+    }
+
     /// Notes that the current statement has a proven snapshot now, or makes a dry run.
     void noteProvenSnapshot() {
         env.forgetCatalog();

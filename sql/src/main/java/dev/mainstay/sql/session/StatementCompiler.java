@@ -36,9 +36,11 @@ public final class StatementCompiler {
     private static final Set<String> CATALOG_ERRORS = Set.of("0A", "22", "42");
 
     private final SessionContext context;
+    private final DiagnosticReads diagnostics;
 
     StatementCompiler(SessionContext context) {
         this.context = context;
+        this.diagnostics = new DiagnosticReads(context);
     }
 
     /// Compiles a statement. Begins a statement in the transaction if it needs the catalog.
@@ -137,6 +139,32 @@ public final class StatementCompiler {
             Statement planned,
             List<Integer> types,
             @Nullable VariableResolver variables) {
+        var prepared = diagnostics.isLeaderMissing() ? diagnostics.tryToPlan(source, types) : null;
+        try {
+            prepared = prepared == null ? prepare(source, planned, types, variables) : prepared;
+        } catch (SqlException e) {
+            prepared =
+                    DiagnosticReads.isFailedProof(e) ? diagnostics.tryToPlan(source, types) : null;
+            if (prepared == null) {
+                throw e;
+            }
+        }
+        return new CompiledStatement(
+                source,
+                types,
+                prepared,
+                prepared.parameterTypes(),
+                columns(source.statement(), prepared),
+                context.view().searchPath(),
+                variables);
+    }
+
+    /// Begins a statement with the proof that it needs, and returns its plan.
+    private Prepared prepare(
+            StatementSource source,
+            Statement planned,
+            List<Integer> types,
+            @Nullable VariableResolver variables) {
         var guess = guess(source.statement());
         boolean isPostponed = context.postponed.begin(source.statement(), null);
         if (!isPostponed) {
@@ -161,7 +189,7 @@ public final class StatementCompiler {
         }
         if (isPostponed && (prepared == null || !prepared.mayLockRows(context::view))) {
             context.postponed.refuse();
-            return plan(source, planned, types, variables);
+            return prepare(source, planned, types, variables);
         }
         if (prepared == null || (!isPostponed && prepared.proof().compareTo(guess) > 0)) {
             context.beginStatement(true);
@@ -169,14 +197,7 @@ public final class StatementCompiler {
                 prepared = context.engine().prepare(inner, types, variables, context.work());
             }
         }
-        return new CompiledStatement(
-                source,
-                types,
-                prepared,
-                prepared.parameterTypes(),
-                columns(source.statement(), prepared),
-                context.view().searchPath(),
-                variables);
+        return prepared;
     }
 
     /// Returns the cheapest proof that the statement's text allows. Its plan may need a stronger
@@ -229,7 +250,9 @@ public final class StatementCompiler {
         if (prepared == null) {
             return null;
         }
-        if (!context.postponed.begin(known.source().statement(), prepared)) {
+        if (prepared.isDiagnostic()) {
+            beginDiagnostic(known);
+        } else if (!context.postponed.begin(known.source().statement(), prepared)) {
             context.beginStatement(known.proof());
         }
         boolean isCurrent =
@@ -238,6 +261,19 @@ public final class StatementCompiler {
                         && known.path().equals(context.view().searchPath())
                         && prepared.suitsRole(context.env);
         return isCurrent && lockTables(prepared) ? known : null;
+    }
+
+    private void beginDiagnostic(CompiledStatement known) {
+        if (diagnostics.isLeaderMissing() && diagnostics.tryToBegin(known.source())) {
+            return;
+        }
+        try {
+            context.beginStatement(known.proof());
+        } catch (SqlException e) {
+            if (!DiagnosticReads.isFailedProof(e) || !diagnostics.tryToBegin(known.source())) {
+                throw e;
+            }
+        }
     }
 
     /// Locks a statement's tables, as PostgreSQL does at Parse or Bind. Afterwards the statement

@@ -121,6 +121,7 @@ public final class TransactionBlock {
     /// proven fresh, since a later statement may read from it.
     Transaction beginStatement(ReadProof proof) {
         var current = transaction();
+        modes.dropDiagnosticSnapshot();
         context.sessionLocks.setDeadlockTimeout(settings.limits().deadlockTimeoutMillis());
         long millis = settings.limits().lockTimeoutMillis();
         if (millis != lockTimeoutMillis) {
@@ -147,6 +148,23 @@ public final class TransactionBlock {
         if (!mayAssume || !transactions.leaderSnapshots().beginStatement(current)) {
             boolean isProven = isKept || proof != ReadProof.NONE;
             current.beginStatement(isProven && !context.postponed.isBeginning());
+        }
+        return current;
+    }
+
+    /// Begins a statement with an unproven snapshot, which no isolation level keeps. A snapshot
+    /// that is fixed already stays.
+    Transaction beginDiagnosticStatement() {
+        var current = transaction();
+        current.setRecency(recency());
+        current.tables().setLocksReads(false);
+        if (modes.isSnapshotFixed()) {
+            current.beginStatement(false);
+        } else {
+            modes.noteDiagnosticSnapshot();
+            current.tables().deferSnapshot();
+            current.beginStatement(false);
+            current.tables().deferSnapshot();
         }
         return current;
     }

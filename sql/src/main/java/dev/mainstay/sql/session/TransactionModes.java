@@ -26,6 +26,9 @@ public final class TransactionModes {
     /// Whether a statement has taken a snapshot. LOCK and SET CONSTRAINTS take none.
     private boolean hasSnapshot;
 
+    /// Whether the current snapshot is that of [DiagnosticReads], which must never become fixed.
+    private boolean isDiagnostic;
+
     TransactionModes(SessionContext context) {
         this.context = context;
     }
@@ -35,6 +38,7 @@ public final class TransactionModes {
         isLocal = context.role.isStandby();
         modes = defaults();
         isUsed = false;
+        isDiagnostic = false;
         hasSnapshot = false;
     }
 
@@ -79,13 +83,23 @@ public final class TransactionModes {
         hasSnapshot = false;
     }
 
+    void noteDiagnosticSnapshot() {
+        isDiagnostic = true;
+    }
+
+    /// Makes the statement that begins take a new snapshot, if the last one was diagnostic.
+    void dropDiagnosticSnapshot() {
+        hasSnapshot &= !isDiagnostic;
+        isDiagnostic = false;
+    }
+
     public boolean isSnapshotKept() {
         return level() != Isolation.READ_COMMITTED;
     }
 
     /// Whether later statements will use the current snapshot.
     public boolean isSnapshotFixed() {
-        return hasSnapshot && level() != Isolation.READ_COMMITTED;
+        return hasSnapshot && !isDiagnostic && level() != Isolation.READ_COMMITTED;
     }
 
     /// Other read-only transactions may write temporary tables; [#checkWritable] guards the rest.
@@ -139,6 +153,7 @@ public final class TransactionModes {
         if (!context.node.transactions().importSnapshot(context.transaction(), name)) {
             throw SqlErrors.invalidParameter("invalid snapshot identifier: \"" + name + "\"");
         }
+        isDiagnostic = false;
         markUsed();
     }
 

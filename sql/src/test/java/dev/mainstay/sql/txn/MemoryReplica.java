@@ -96,6 +96,11 @@ public final class MemoryReplica implements ReplicatedStore {
     /// Closed while no majority answers. Volatile: set by tests.
     private volatile CountDownLatch majority = new CountDownLatch(0);
 
+    /// See [#failProofs]. Volatile, like the next field: set by tests.
+    private volatile boolean failsProofs;
+
+    private volatile boolean hasLeader = true;
+
     /// See [#lag]. Volatile: set by tests.
     private volatile @Nullable SharedView lagging;
 
@@ -302,9 +307,30 @@ public final class MemoryReplica implements ReplicatedStore {
         }
         if (recency.isLinearizable()) {
             proofs.incrementAndGet();
+            if (failsProofs) {
+                throw new SqlException(SqlState.CANNOT_CONNECT_NOW, "no leader");
+            }
             learn();
         }
         return open();
+    }
+
+    /// From now on strict reads fail, as without a majority.
+    ///
+    /// @param isNoticed whether this node knows that it has no leader
+    public void failProofs(boolean isNoticed) {
+        failsProofs = true;
+        hasLeader = !isNoticed;
+    }
+
+    public void allowProofs() {
+        failsProofs = false;
+        hasLeader = true;
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return hasLeader;
     }
 
     /// From now on snapshots here lack what is committed, until a strict read.

@@ -46,6 +46,9 @@ public final class GatewayStore implements ReplicatedStore {
     private final BulkPacing pacing;
     private final IntentCommands intents;
 
+    /// Volatile: set by the thread that starts the node.
+    private volatile BooleanSupplier hasLeader = () -> true;
+
     /// @param link carries requests to the leader
     /// @param timeout how long a statement waits for a leader or a majority
     public GatewayStore(
@@ -96,6 +99,16 @@ public final class GatewayStore implements ReplicatedStore {
     @Override
     public void tryCatchUp() {
         views.tryCatchUp();
+    }
+
+    /// Sets the source of [#hasLeader], which every statement may call.
+    public void watchLeader(BooleanSupplier source) {
+        hasLeader = source;
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return hasLeader.getAsBoolean();
     }
 
     @Override

@@ -31,6 +31,9 @@ public final class LeaderWait {
     /// When there last was a leader. Guarded by `this`.
     private long ledNanos;
 
+    /// Whether the last [#poll] found a leader. Volatile: written by the thread that polls.
+    private volatile boolean wasLed;
+
     /// @param silentMillis the time since this node last heard from its leader; -1 if it has none
     public LeaderWait(
             Supplier<MemberStatus> standing, LongSupplier silentMillis, Duration electionTimeout) {
@@ -58,9 +61,15 @@ public final class LeaderWait {
 
     /// Wakes the waiting connections if there is a leader. Called many times a second.
     public void poll() {
-        if (hasLeader()) {
+        wasLed = hasLeader();
+        if (wasLed) {
             wakeWaiters();
         }
+    }
+
+    /// Returns whether there is a leader, or was one a moment ago. Cheap while there is one.
+    public boolean isLed() {
+        return wasLed || hasLeader();
     }
 
     private synchronized void wakeWaiters() {

@@ -33,6 +33,11 @@ public interface ReplicatedStore {
         open(Recency.STRICT).close();
     }
 
+    /// Returns whether this node leads, or has lately heard from a leader. This is only a hint.
+    default boolean hasLeader() {
+        return true;
+    }
+
     /// Returns whether a view of [Recency#LEASED] would cost no message now. This is only a hint.
     default boolean holdsReadLease() {
         return false;
