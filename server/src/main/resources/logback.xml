@@ -28,7 +28,7 @@
   <root level="${MAINSTAY_LOG_LEVEL:-INFO}">
     <appender-ref ref="journal"/>
   </root>
-  <!-- Ratis says much about what is normal; elections and roles are worth a line. -->
+  <!-- Ratis says much about what is normal; leaders and votes are worth a line. See RatisNoise. -->
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="org.apache.ratis.server.RaftServer$Division" level="INFO"/>
   <logger name="org.apache.ratis.server.impl.LeaderElection" level="INFO"/>

@@ -50,6 +50,9 @@ public final class IsolationDetector implements AutoCloseable {
     /// Written by the timer thread, read by any thread.
     private volatile boolean isCutOff;
 
+    /// When a majority last answered this member as its leader. Written by the timer thread.
+    private volatile long majorityNanos;
+
     /// @param silentMillis the time since a member last responded to this leader
     /// @param terms see [Peers#term]
     public IsolationDetector(
@@ -61,11 +64,17 @@ public final class IsolationDetector implements AutoCloseable {
         this.terms = terms;
         this.timeoutMillis = electionTimeout.toMillis();
         this.nanoTime = nanoTime;
+        majorityNanos = nanoTime.getAsLong();
     }
 
     /// See [ReplicatedLog#isCutOff].
     public boolean isCutOff() {
         return isCutOff;
+    }
+
+    /// See [ReplicatedLog#majoritySilentMillis].
+    public long majoritySilentMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - majorityNanos);
     }
 
     public void start(ReplicatedLog log) {
@@ -93,7 +102,11 @@ public final class IsolationDetector implements AutoCloseable {
         }
         boolean isLastLeader =
                 status.term() == ledTerm && (status.isLeader() || status.leader() == null);
+        long now = nanoTime.getAsLong();
         long silent = isLastLeader ? majoritySilentMillis(status.self(), membership) : 0;
+        if (status.isLeader()) {
+            majorityNanos = now - TimeUnit.MILLISECONDS.toNanos(silent);
+        }
         probes = silent < timeoutMillis / 2 ? 0 : Math.min(probes, PROBES) + 1;
         if (probes > 0) {
             probe(status, membership);

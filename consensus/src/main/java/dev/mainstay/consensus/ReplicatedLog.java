@@ -116,6 +116,11 @@ public interface ReplicatedLog extends AutoCloseable {
         return -1;
     }
 
+    /// Returns, on the leader, the time since a majority last answered it.
+    default long majoritySilentMillis() {
+        return 0;
+    }
+
     /// Returns whether this member is the newest leader that it knows of, and no majority has
     /// responded for an election timeout. This is a cheap hint for failing fast.
     default boolean isCutOff() {

@@ -247,8 +247,9 @@ final class NodeReplication {
         jobs.everywhere("check standbys and replicas", () -> copies.check(site))
                 .reporting(copies::problems)
                 .every(Duration.ofSeconds(5));
-        jobs.everywhere("check majority", new MissingMajority(gateway)::check)
-                .every(Duration.ofSeconds(5));
+        var timeout = config.raft().electionTimeout();
+        var majority = new MissingMajority(gateway, log::leaderSilentMillis, timeout);
+        jobs.everywhere("check majority", majority::check);
         jobs.everywhere("mark exposure", () -> exposure.markCluster(gateway))
                 .every(Duration.ofSeconds(2));
         if (raftTls != null) {

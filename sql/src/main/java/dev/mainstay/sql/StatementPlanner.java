@@ -141,12 +141,11 @@ final class StatementPlanner {
             accesses.addAll(policies.accesses());
             schemas.addAll(inliner.schemas());
             var proof = StrictReadExemptions.needed(analysis.statement(), query, plan, catalog);
-            boolean hasParameters = !parameterTypes.isEmpty();
             return new PlannedStatement(
                     plan,
                     null,
-                    hasParameters ? query : null,
-                    hasParameters && isSensitive(analysis.source(), plan, context),
+                    parameterTypes.isEmpty() ? null : query,
+                    !parameterTypes.isEmpty() && isSensitive(analysis.source(), plan, context),
                     parameterTypes,
                     null,
                     columns,
@@ -165,7 +164,6 @@ final class StatementPlanner {
                     System.nanoTime() - start,
                     readsPast ? analysis : null);
         } catch (SqlException e) {
-
             // An error such as 1/0, which PostgreSQL reports only at Bind.
             return PlannedStatement.failed(
                     query.command,

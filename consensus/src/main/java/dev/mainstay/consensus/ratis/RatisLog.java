@@ -306,6 +306,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public long majoritySilentMillis() {
+        return isolation.majoritySilentMillis();
+    }
+
+    @Override
     public boolean isCutOff() {
         return isolation.isCutOff();
     }

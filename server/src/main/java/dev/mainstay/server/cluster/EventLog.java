@@ -1,5 +1,6 @@
 package dev.mainstay.server.cluster;
 
+import dev.mainstay.consensus.EntryClock;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberStatus;
@@ -8,7 +9,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.sql.service.Cluster.Event;
 import dev.mainstay.sql.service.Cluster.Kind;
-import dev.mainstay.sql.service.Cluster.LeaderChange;
+import dev.mainstay.sql.service.MemberRequest.LeaderSightings;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.support.Deadline;
@@ -16,10 +17,11 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +36,21 @@ public final class EventLog {
     private static final String PREFIX = "event.";
     private static final int KEPT = 1_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration WITNESS_TIMEOUT = Duration.ofSeconds(30);
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private final Gateway gateway;
     private final LongSupplier silentMillis;
     private final Supplier<LeadershipOffer> offer;
 
+    private final LeaderHistory leaderHistory;
+    private final MemberPoll.Transport transport;
+
     // What [#sample] has observed; its thread only.
-    private final LeaderHistory leaderHistory = new LeaderHistory();
     private long ledTerm;
+    private long lastIndex;
+    private Deadline retryDue = Deadline.now();
 
     /// The log index at which nothing was left to record. The thread of [#recordChanges] only.
     private long recordedIndex = -1;
@@ -50,114 +58,166 @@ public final class EventLog {
     /// Whether an event is being written. Volatile: cleared by the event loop.
     private volatile boolean isWriting;
 
-    /// A new leader's event that must be written again, because an older event took its number.
-    /// Volatile: set by the event loop.
-    private volatile @Nullable Event overtaken;
+    /// The outage whose event must be written again, because an older event took its number or the
+    /// write failed. Volatile: set by the event loop.
+    private volatile @Nullable Outage unrecorded;
+
+    /// A leader's stored event, which so far has only what this node knows.
+    private record Incomplete(
+            String name, LoggedEvent state, Outage outage, Event written, Deadline giveUp) {}
+
+    private final AtomicReference<@Nullable Incomplete> incomplete = new AtomicReference<>();
 
     /// @param silentMillis the time since this node last heard from its leader; -1 if it has none
     /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
-    public EventLog(Gateway gateway, LongSupplier silentMillis, Supplier<LeadershipOffer> offer) {
+    public EventLog(
+            Gateway gateway,
+            LongSupplier silentMillis,
+            Supplier<LeadershipOffer> offer,
+            LeaderHistory leaderHistory,
+            MemberPoll.Transport transport) {
         this.gateway = gateway;
         this.silentMillis = silentMillis;
         this.offer = offer;
+        this.leaderHistory = leaderHistory;
+        this.transport = transport;
     }
 
-    private static long now() {
-        return System.currentTimeMillis() * 1_000 - EPOCH_MICROS;
+    /// Creates a log that learns nothing about outages from other members or earlier processes.
+    public EventLog(Gateway gateway, LongSupplier silentMillis, Supplier<LeadershipOffer> offer) {
+        this(
+                gateway,
+                silentMillis,
+                offer,
+                new LeaderHistory(Duration.ofSeconds(1), EntryClock::systemMicros),
+                (_, _) -> new byte[] {0});
+    }
+
+    private long now() {
+        return gateway.clock().micros() - EPOCH_MICROS;
     }
 
     /// Observes who leads, and records an event if this node has become the leader. Called many
     /// times a second by one thread; never blocks.
     public void sample() {
         var status = gateway.status();
-        long now = now();
-        if (status.isLeader()) {
-            if (status.term() == ledTerm) {
-                leaderHistory.noteLeader(status.self().name(), ledTerm, now, now);
-                writeOvertaken();
-            } else if (status.isReady() && !isWriting) {
-                ledTerm = status.term();
-                writeLeader(status, now);
-            }
-            return;
+        if (!status.isLeader()) {
+            sampleFollower(status);
+        } else if (status.term() == ledTerm) {
+            long silent = gateway.majoritySilentMillis() * 1_000;
+            leaderHistory.noteLeader(status.self().name(), ledTerm, silent);
+            retryLeader();
+        } else if (status.isReady() && !isWriting) {
+            ledTerm = status.term();
+            becomeLeader(status);
         }
+        if (gateway.isStandbyCluster()) {
+            leaderHistory.clear();
+        }
+    }
+
+    private void sampleFollower(MemberStatus status) {
+        // The silence is unknown while the log handles a message, which under load is most of the
+        // time. A log that has grown shows that the leader is alive.
         long silent = silentMillis.getAsLong();
+        boolean hasGrown = status.last().value() > lastIndex;
+        lastIndex = status.last().value();
         var leader = status.leader();
-        if (silent >= 0 && leader != null) {
-            leaderHistory.noteLeader(leader.name(), status.term(), now - silent * 1_000, now);
+        if (leader != null && (silent >= 0 || hasGrown)) {
+            leaderHistory.noteLeader(leader.name(), status.term(), Math.max(0, silent) * 1_000);
         } else if (status.role() == Role.CANDIDATE) {
-            leaderHistory.noteElection(now);
+            leaderHistory.noteElection();
         }
     }
 
-    private void writeOvertaken() {
-        var event = overtaken;
-        if (event != null && !isWriting) {
-            overtaken = null;
-            if (event.term() == ledTerm) {
-                writeLeader(event, Objects.requireNonNull(event.change()));
+    private void becomeLeader(MemberStatus status) {
+        var self = status.self().name();
+        var served = newest(event -> event.term() != ledTerm);
+        var election =
+                new Outage.Election(
+                        self,
+                        ledTerm,
+                        served == null ? 0 : served.event().term(),
+                        offer.get().isSwitchoverTo(ledTerm),
+                        gateway.store().position().lsn(),
+                        now());
+        var outage = new Outage(leaderHistory, election);
+        leaderHistory.noteLeader(self, ledTerm, 0);
+        writeLeader(outage);
+    }
+
+    /// Without its event, the next leader would take this whole term for an outage.
+    private void retryLeader() {
+        var outage = unrecorded;
+        if (outage != null && !isWriting && retryDue.hasPassed() && !gateway.isReadOnly()) {
+            unrecorded = null;
+            retryDue = Deadline.in(RETRY_PAUSE);
+            if (outage.term() == ledTerm) {
+                writeLeader(outage);
             }
         }
     }
 
-    private void writeLeader(MemberStatus status, long now) {
-        var newest = newest();
-        boolean isKnown =
-                newest != null
-                        && newest.event().kind() == Kind.LEADER
-                        && newest.event().term() == status.term();
-        if (isKnown) {
+    private void writeLeader(Outage outage) {
+        var last = newest(event -> event.kind() == Kind.LEADER);
+        if (last != null && last.event().term() == outage.term()) {
             return;
         }
-        var self = status.self().name();
-        long term = status.term();
-        long lsn = gateway.store().position().lsn();
-        long served = newest == null ? 0 : newest.event().term();
-        var change = leaderHistory.becomeLeader(self, term, offer.get(), served, lsn, now);
-        var event = new Event(now, Kind.LEADER, self, term, change.reason(), change);
-        writeLeader(event, change);
-    }
-
-    private void writeLeader(Event event, LeaderChange change) {
         var newest = newest();
         var state =
                 newest == null
-                        ? new LoggedEvent(event, voters(), Map.of())
-                        : new LoggedEvent(event, newest.voters(), newest.settings());
+                        ? new LoggedEvent(outage.event(), voters(), Map.of())
+                        : new LoggedEvent(outage.event(), newest.voters(), newest.settings());
         var name = nextName();
         write(
                 name,
                 state,
-                true,
                 isStored -> {
                     if (isStored) {
-                        write(name, committed(state, change), false, _ -> {});
+                        outage.noteCommit();
+                        var deadline = Deadline.in(WITNESS_TIMEOUT);
+                        var stored = new Incomplete(name, state, outage, outage.event(), deadline);
+                        rewrite(stored, stored.written, _ -> incomplete.set(stored));
                     } else {
-                        overtaken = event;
+                        unrecorded = outage;
                     }
                 });
     }
 
-    private static LoggedEvent committed(LoggedEvent state, LeaderChange change) {
-        var event = state.event();
-        var known =
-                new LeaderChange(
-                        change.previous(),
-                        change.reason(),
-                        change.heardMicros(),
-                        change.detectedMicros(),
-                        now(),
-                        change.lsn());
-        return new LoggedEvent(
-                new Event(
-                        event.micros(),
-                        event.kind(),
-                        event.member(),
-                        event.term(),
-                        event.detail(),
-                        known),
-                state.voters(),
-                state.settings());
+    /// Returns whether [#completeOutage] has work.
+    public boolean isOutageIncomplete() {
+        return incomplete.get() != null;
+    }
+
+    /// Adds to this node's last election what the other voters know about the outage before it.
+    /// Called periodically by one thread, which may block. Voters that have just started may take
+    /// some seconds to answer.
+    public void completeOutage() throws InterruptedException {
+        var stored = incomplete.get();
+        if (stored != null && (askVoters(stored.outage) || stored.giveUp.hasPassed())) {
+            incomplete.compareAndSet(stored, null);
+            var event = stored.outage.event();
+            if (!event.equals(stored.written)) {
+                rewrite(stored, event, _ -> {});
+            }
+        }
+    }
+
+    /// Returns whether a majority has answered, and knows the cluster's time.
+    private boolean askVoters(Outage outage) throws InterruptedException {
+        var voters = gateway.membership().voters();
+        var self = gateway.status().self();
+        var others = voters.stream().filter(voter -> !voter.id().equals(self)).toList();
+        long asked = leaderHistory.now();
+        var reports = MemberPoll.ask(others, transport, new LeaderSightings(), TIMEOUT).values();
+        outage.noteReports(reports, asked);
+        long answers = 1 + reports.stream().filter(report -> report.length > 0).count();
+        return answers * 2 > voters.size() && gateway.clock().isKnown();
+    }
+
+    private void rewrite(Incomplete stored, Event event, Consumer<Outcome> done) {
+        var state = new LoggedEvent(event, stored.state.voters(), stored.state.settings());
+        put(stored.name, state.encode(), null, done);
     }
 
     /// Records which members have joined or left, and which settings have changed. Called
@@ -179,7 +239,7 @@ public final class EventLog {
         if (change == null) {
             recordedIndex = index;
         } else {
-            write(nextName(), change, true, _ -> {});
+            write(nextName(), change, _ -> {});
         }
         forgetOldest();
     }
@@ -239,9 +299,18 @@ public final class EventLog {
     }
 
     private @Nullable LoggedEvent newest() {
+        return newest(_ -> true);
+    }
+
+    private @Nullable LoggedEvent newest(Predicate<Event> test) {
         try (var view = gateway.store().openReadView()) {
-            var stored = view.settings(PREFIX);
-            return stored.isEmpty() ? null : LoggedEvent.decode(stored.getLast().value());
+            for (var stored : view.settings(PREFIX).reversed()) {
+                var logged = LoggedEvent.decode(stored.value());
+                if (test.test(logged.event())) {
+                    return logged;
+                }
+            }
+            return null;
         }
     }
 
@@ -266,19 +335,20 @@ public final class EventLog {
         }
     }
 
-    /// @param isNew whether the write must fail if the name is taken
-    /// @param decided receives whether the event was stored, if the outcome is known
-    private void write(String name, LoggedEvent state, boolean isNew, Consumer<Boolean> decided) {
+    /// Writes an event, unless its name is taken.
+    ///
+    /// @param decided receives whether the event is known to be stored
+    private void write(String name, LoggedEvent state, Consumer<Boolean> decided) {
         isWriting = true;
         put(
                 name,
                 state.encode(),
-                isNew ? new byte[0] : null,
+                new byte[0],
                 outcome -> {
                     isWriting = false;
-                    if (outcome instanceof Outcome.Applied(_, _, var result)) {
-                        decided.accept(result.verdict() instanceof Verdict.Done);
-                    }
+                    decided.accept(
+                            outcome instanceof Outcome.Applied(_, _, var result)
+                                    && result.verdict() instanceof Verdict.Done);
                 });
     }
 

@@ -182,6 +182,11 @@ public interface Gateway {
         return false;
     }
 
+    /// See [dev.mainstay.consensus.ReplicatedLog#majoritySilentMillis].
+    default long majoritySilentMillis() {
+        return 0;
+    }
+
     /// See [dev.mainstay.consensus.ReplicatedLog#isCutOff].
     default boolean isCutOff() {
         return false;

@@ -458,6 +458,11 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
+    public long majoritySilentMillis() {
+        return parts().dependencies.log.majoritySilentMillis();
+    }
+
+    @Override
     public boolean isCutOff() {
         if (!parts().dependencies.log.isCutOff()) {
             return false;

@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql;
 
+import dev.mainstay.server.cluster.LeaderHistory;
 import dev.mainstay.server.job.Jobs;
 import dev.mainstay.sql.execute.parallel.RangeServer;
 import dev.mainstay.sql.service.MemberRequest;
@@ -13,7 +14,11 @@ import java.util.function.Supplier;
 ///
 /// @param progress supplies the answer to [MemberRequest.LogProgress]
 record MemberRequestHandler(
-        Sessions sessions, RangeServer ranges, Jobs jobs, Supplier<byte[]> progress) {
+        Sessions sessions,
+        RangeServer ranges,
+        Jobs jobs,
+        LeaderHistory leaders,
+        Supplier<byte[]> progress) {
 
     byte[] answer(byte[] encoded) {
         return switch (MemberRequest.decode(encoded)) {
@@ -21,6 +26,7 @@ record MemberRequestHandler(
             case MemberRequest.ScanRange range -> ScanRangeCalls.serve(ranges, range);
             case MemberRequest.JobStates _ -> JobView.report(jobs.statuses());
             case MemberRequest.LogProgress _ -> progress.get();
+            case MemberRequest.LeaderSightings _ -> leaders.report();
             case null -> MemberRows.encode(List.of());
         };
     }

@@ -5,6 +5,8 @@ import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.server.archive.Archiver;
 import dev.mainstay.server.cluster.DigestCheck;
 import dev.mainstay.server.cluster.EventLog;
+import dev.mainstay.server.cluster.LeaderHistory;
+import dev.mainstay.server.cluster.LeaderHistoryFile;
 import dev.mainstay.server.cluster.LogStatistics;
 import dev.mainstay.server.cluster.MemberPoll;
 import dev.mainstay.server.cluster.NodeCluster;
@@ -125,7 +127,8 @@ public final class SqlServer implements AutoCloseable {
                 TempDirectory.open(
                         identity.directory().resolve("temp"), config.raft().diskReserveBytes());
         var transactions = new TransactionManager(store, temp);
-        var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
+        var leaders = new LeaderHistory(config.raft().electionTimeout(), gateway.clock()::micros);
+        var eventLog = eventLog(identity, gateway, dependencies, leaders);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log = new LogStatistics(dependencies.gauges, identity.entryDirectory(), store.times());
         var local = describeNode(config, dependencies, rules);
@@ -147,6 +150,7 @@ public final class SqlServer implements AutoCloseable {
                         sessions,
                         engine.rangeServer(sessions),
                         jobs,
+                        leaders,
                         () ->
                                 cluster.reportProgress(
                                         store.replay(), dependencies.isCopying.getAsBoolean()));
@@ -166,6 +170,26 @@ public final class SqlServer implements AutoCloseable {
         jobs.everywhere("compare digests", digestCheck::runUpkeep).mayRunLong();
         server.addJobs(dependencies, leaderWait, eventLog, rules);
         return server;
+    }
+
+    /// Creates the event log, with the job that keeps its knowledge of outages.
+    private static EventLog eventLog(
+            Identity identity, Gateway gateway, Dependencies dependencies, LeaderHistory leaders) {
+        var file = new LeaderHistoryFile(identity.directory().resolve("leaders"), leaders);
+        var transport = transport(identity, dependencies);
+        var log =
+                new EventLog(
+                        gateway, dependencies.silentMillis, dependencies.offer, leaders, transport);
+        Jobs.Task task =
+                () -> {
+                    log.completeOutage();
+                    file.save();
+                };
+        dependencies
+                .jobs
+                .everywhere("measure outages", task)
+                .every(() -> Duration.ofMillis(log.isOutageIncomplete() ? 200 : 1_000));
+        return log;
     }
 
     private static int defaultConnections() {

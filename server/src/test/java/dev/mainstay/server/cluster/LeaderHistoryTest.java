@@ -2,69 +2,145 @@ package dev.mainstay.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.sql.service.Cluster.LeaderChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+/// What a new leader reports about the outage that it has ended. Times are in seconds.
 final class LeaderHistoryTest {
+    private static final long SECOND = 1_000_000;
 
-    private final LeaderHistory leaderHistory = new LeaderHistory();
+    @TempDir Path directory;
+
+    private long now = 1_000;
+    private int processes;
+    private final LeaderHistory own = process();
+    private final LeaderHistory other = process();
+
+    /// Returns the history of a new process, whose monotonic clock is like no other's.
+    private LeaderHistory process() {
+        long offset = ++processes * -7_777L;
+        return new LeaderHistory(
+                Duration.ofSeconds(1), () -> (now + offset) * SECOND, () -> now * SECOND);
+    }
+
+    private LeaderHistory restart(LeaderHistory old) {
+        var file = directory.resolve("leaders" + processes);
+        var saving = process();
+        var saved = new LeaderHistoryFile(file, saving);
+        saving.restore(old.save());
+        saved.save();
+        var next = process();
+        var _ = new LeaderHistoryFile(file, next);
+        return next;
+    }
+
+    private void follow(String leader, long term, long until, LeaderHistory... members) {
+        for (; ; now++) {
+            for (var member : members) {
+                member.noteLeader(leader, term, 0);
+            }
+            if (now == until) {
+                return;
+            }
+        }
+    }
+
+    /// Returns the previous leader, the reason, and when the outage began and was detected.
+    private String elect(LeaderHistory winner, long served, boolean isOffered, byte[]... reports) {
+        var election = new Outage.Election("n0", 9, served, isOffered, 7, now * SECOND);
+        var outage = new Outage(winner, election);
+        outage.noteReports(List.of(reports), winner.now());
+        outage.noteCommit();
+        LeaderChange change = Objects.requireNonNull(outage.event().change());
+        assertThat(change.committedMicros()).isEqualTo(now * SECOND);
+        return "%s %s %d %d"
+                .formatted(
+                        change.previous(),
+                        change.reason(),
+                        change.heardMicros() / SECOND,
+                        change.detectedMicros() / SECOND);
+    }
 
     @Test
     void theFirstLeader_hasFollowedNobody() {
-        leaderHistory.noteElection(10);
-
-        assertThat(leaderHistory.becomeLeader("n0", 1, LeadershipOffer.NONE, 0, 7, 20))
-                .isEqualTo(new LeaderChange("", "start", 0, 10, 0, 7));
+        assertThat(elect(own, 0, false)).isEqualTo(" start 0 1000");
     }
 
     @Test
-    void whoIsAskedByALeaderThatServed_leadsByASwitchover() {
-        leaderHistory.noteLeader("n1", 1, 10, 11);
-        leaderHistory.noteElection(20);
-        leaderHistory.noteElection(25);
+    void aSurvivor_knowsWhenItLastHeardTheLeader_andWhenItFirstStood() {
+        follow("n1", 1, 1_010, own);
+        now = 1_012;
+        own.noteElection();
+        now = 1_086;
+        own.noteElection();
 
-        assertThat(leaderHistory.becomeLeader("n0", 2, new LeadershipOffer(2, false), 1, 7, 30))
-                .isEqualTo(new LeaderChange("n1", "switchover", 10, 20, 0, 7));
+        assertThat(elect(own, 1, false)).isEqualTo("n1 failover 1010 1012");
     }
 
     @Test
-    void aPlaceThatIsPassedOn_isOneFailoverFromTheLeaderThatDied() {
-        leaderHistory.noteLeader("n1", 1, 10, 11);
-        leaderHistory.noteElection(20);
-        leaderHistory.noteLeader("n2", 2, 30, 31);
-        leaderHistory.noteLeader("n2", 2, 35, 36);
-        leaderHistory.noteElection(40);
+    void aLeaderThatNeverServed_hasEndedNoOutage() {
+        follow("n1", 1, 1_010, own);
+        now = 1_070;
+        follow("n2", 2, 1_075, own);
 
-        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 1, 7, 50))
-                .isEqualTo(new LeaderChange("n1", "failover", 10, 20, 0, 7));
+        assertThat(elect(own, 1, false)).isEqualTo("n1 failover 1010 1070");
+        assertThat(elect(own, 2, true)).isEqualTo("n2 switchover 1075 1075");
     }
 
     @Test
-    void soIsOneThatWasPassedOnBetweenTwoLooks() {
-        leaderHistory.noteLeader("n1", 1, 10, 11);
+    void aWinnerThatWasDownEarlier_learnsTheBeginningFromASurvivor() {
+        follow("n1", 1, 1_010, own, other);
+        var restarted = restart(own);
+        follow("n1", 1, 1_500, other);
+        now = 1_576;
 
-        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 1, 7, 50))
-                .isEqualTo(new LeaderChange("n1", "failover", 10, 50, 0, 7));
+        assertThat(elect(restarted, 1, false, other.report())).isEqualTo("n1 failover 1500 1576");
+        assertThat(elect(process(), 1, false, other.report())).isEqualTo("n1 failover 1500 1576");
     }
 
     @Test
-    void aLeaderThatServedAfterAll_isThePreviousOne() {
-        leaderHistory.noteLeader("n1", 1, 10, 11);
-        leaderHistory.noteLeader("n2", 2, 30, 31);
-        leaderHistory.noteLeader("n2", 2, 9_000, 9_001);
+    void afterAllWereDown_theMemberThatRanLongestKnowsTheBeginning() {
+        follow("n1", 1, 1_010, own, other);
+        follow("n1", 1, 1_020, other);
+        now = 1_100;
 
-        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 2, 7, 9_050))
-                .isEqualTo(new LeaderChange("n2", "failover", 9_000, 9_050, 0, 7));
+        assertThat(elect(restart(own), 1, false, restart(other).report()))
+                .isEqualTo("n1 start 1020 1100");
     }
 
     @Test
-    void whoGetsItsPlaceBack_wasAwaySinceItLastServed() {
-        leaderHistory.becomeLeader("n0", 1, LeadershipOffer.NONE, 0, 7, 20);
-        leaderHistory.noteLeader("n0", 1, 9_000, 9_000);
-        leaderHistory.noteLeader("n2", 2, 9_020, 9_021);
+    void aMemberOfAnEarlierRelease_orOneThatIsSilent_changesNothing() {
+        follow("n0", 1, 1_010, own);
+        now = 1_030;
 
-        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 1, 8, 9_050))
-                .isEqualTo(new LeaderChange("n0", "failover", 9_000, 9_021, 0, 8));
+        assertThat(elect(own, 1, false, new byte[] {0}, new byte[0]))
+                .isEqualTo("n0 failover 1010 1030");
+    }
+
+    @Test
+    void oldMessagesAfterAFreeze_areNoSignOfLife_butLastingOnesAre() {
+        follow("n1", 1, 1_010, own);
+        now = 1_080;
+        follow("n1", 1, 1_080, own);
+        assertThat(elect(own, 1, false)).isEqualTo("n1 failover 1010 1080");
+        assertThat(elect(own, 1, true)).isEqualTo("n1 switchover 1080 1080");
+
+        follow("n1", 1, 1_082, own);
+        assertThat(elect(own, 1, false)).isEqualTo("n1 failover 1082 1082");
+    }
+
+    @Test
+    void aDamagedFile_isIgnored() throws IOException {
+        var file = Files.writeString(directory.resolve("leaders"), "1 at 9x n1\n\0\0\n1 at 5 n");
+        var _ = new LeaderHistoryFile(file, own);
+
+        assertThat(elect(own, 1, false)).isEqualTo(" start 0 1000");
     }
 }

@@ -68,6 +68,24 @@ class RatisNoiseTest {
     }
 
     @Test
+    void aFailedElection_isNoise_butForItsReasonNowAndThen() {
+        var election = "org.apache.ratis.server.impl.LeaderElection";
+        var failure = "{} got exception when requesting votes: {}";
+        var role = "{}: changes role from {} to {} at term {} for {}";
+        var reply = "{} replies to {} vote request: {}. Peer's state: {}";
+
+        assertThat(decide(election, failure, "n1", "refused")).isEqualTo(FilterReply.NEUTRAL);
+        assertThat(decide(election, failure, "n1", "refused")).isEqualTo(FilterReply.DENY);
+        assertThat(decide(election, "{} {} round {}: result {}")).isEqualTo(FilterReply.DENY);
+        assertThat(division(role, "n1", " FOLLOWER", "CANDIDATE", 1, "x"))
+                .isEqualTo(FilterReply.DENY);
+        assertThat(division(role, "n1", "CANDIDATE", "LEADER", 1, "x"))
+                .isEqualTo(FilterReply.NEUTRAL);
+        assertThat(division(reply, "n1", "PRE_VOTE", "x", "y")).isEqualTo(FilterReply.DENY);
+        assertThat(division(reply, "n1", "ELECTION", "x", "y")).isEqualTo(FilterReply.NEUTRAL);
+    }
+
+    @Test
     void everythingElse_isSaid() {
         assertThat(division("{}: changes role", "n1")).isEqualTo(FilterReply.NEUTRAL);
         assertThat(decide("dev.mainstay.Other", "{}: appendEntries* reply {}", "n1", "x"))

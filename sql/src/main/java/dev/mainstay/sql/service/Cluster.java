@@ -306,7 +306,7 @@ public interface Cluster {
     ///
     /// @param previous the previous leader; empty if there was none
     /// @param reason switchover, failover or start
-    /// @param heardMicros when the new leader last heard from the old one
+    /// @param heardMicros when a member last heard from the old leader
     /// @param detectedMicros when the new leader became a candidate
     /// @param committedMicros when it committed its first transaction
     /// @param lsn the LSN from which it continued

@@ -66,6 +66,9 @@ public sealed interface MemberRequest {
     /// Asks how far the member has received and applied the log.
     record LogProgress() implements MemberRequest {}
 
+    /// Asks when the member last heard from the leaders of the latest terms.
+    record LeaderSightings() implements MemberRequest {}
+
     /// Asks the member to compute a range of a parallel scan.
     ///
     /// @param payload the sender's build, followed by the plan and the range
@@ -88,6 +91,7 @@ public sealed interface MemberRequest {
             case IndexScans(var database) -> utf8("index scans " + database);
             case JobStates _ -> utf8("jobs");
             case LogProgress _ -> utf8("progress");
+            case LeaderSightings _ -> utf8("leaders");
             case ScanRange(var payload) -> {
                 int start = ScanRange.PREFIX.length;
                 var bytes = Arrays.copyOf(ScanRange.PREFIX, start + payload.length);
@@ -123,6 +127,7 @@ public sealed interface MemberRequest {
         return switch (verb) {
             case "jobs" -> numbers.length == 0 ? new JobStates() : null;
             case "progress" -> numbers.length == 0 ? new LogProgress() : null;
+            case "leaders" -> numbers.length == 0 ? new LeaderSightings() : null;
             case "CANCEL", "TERMINATE" ->
                     numbers.length == 1
                             ? new SignalSession(Signal.valueOf(verb), numbers[0])

@@ -47,6 +47,7 @@ class MemberRequestTest {
         assertWire(new MemberRequest.LoadSamples(true, 7), "load by minute 7");
         assertWire(new MemberRequest.IndexScans(5), "index scans 5");
         assertWire(new JobStates(), "jobs");
+        assertWire(new MemberRequest.LeaderSightings(), "leaders");
         assertWire(new LogProgress(), "progress");
     }
 

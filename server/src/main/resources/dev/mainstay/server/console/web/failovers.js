@@ -17,7 +17,7 @@ function leaderChange({ at, term, leader, previous, reason, ...change }) {
     kind: reason,
     tone: reason === 'failover' ? 'warn' : 'lead',
     heading: `${leader} became the leader in term ${term}`,
-    text: [why, ' ', reason !== 'start' && el('strong', {}, waited),
+    text: [why, ' ', (reason !== 'start' || previous) && el('strong', {}, waited),
       change.lost_off_commits > 0 && ` Asynchronous commits were lost: ha.lost_commits lists ${change.lost_off_commits}.`],
   };
 }
