@@ -145,15 +145,10 @@ public final class SqlServer implements AutoCloseable {
         var catalogs = new CatalogStore(identity.member().name());
         var sessions = new Sessions(transactions, catalogs, engine, number, defaultConnections());
         var jobs = dependencies.jobs;
-        var requests =
-                new MemberRequestHandler(
-                        sessions,
-                        engine.rangeServer(sessions),
-                        jobs,
-                        leaders,
-                        () ->
-                                cluster.reportProgress(
-                                        store.replay(), dependencies.isCopying.getAsBoolean()));
+        Supplier<byte[]> progress =
+                () -> cluster.reportProgress(store.replay(), dependencies.isCopying.getAsBoolean());
+        var ranges = engine.rangeServer(sessions);
+        var requests = new MemberRequestHandler(sessions, ranges, jobs, leaders, progress);
         dependencies.remoteSessions.open(
                 service(dependencies, store, transactions, engine, requests::answer));
         accounts.open(sessions);
