@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl.role;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.mainstay.sql.access.RoleGraph;
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.RoleStmt.GrantRoleStmt;
 import dev.mainstay.sql.ast.RoleStmt.MembershipOptions;
@@ -17,6 +18,7 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -83,9 +85,20 @@ public final class MembershipDdl {
                 new MembershipOptions(false, options.contains("inherit"), options.contains("set")));
     }
 
-    private void join(int role, int member, int grantor, MembershipOptions options) {
+    private void join(int role, int member, int named, MembershipOptions options) {
         checkPossible(role, member);
         var grants = grants(role, member);
+        var plain = new RoleMembership(role, member, named, false);
+        boolean isNewer =
+                changed(plain, named, options).isNewer()
+                        || grants.stream().anyMatch(RoleMembership::isNewer);
+        int grantor =
+                isNewer || isNewerAdmin(role, adminFor(role, named))
+                        ? adminFor(role, named)
+                        : named;
+        if (isNewer && Boolean.TRUE.equals(options.admin())) {
+            checkNotCircular(role, member, grantor);
+        }
         // Release 0.3 knows one grant of a membership.
         var known =
                 grants.stream()
@@ -104,6 +117,53 @@ public final class MembershipDdl {
             grants.set(grants.indexOf(known), changed(known, grantor, options));
         }
         ddl.put(RoleMembership.of(grants));
+    }
+
+    /// Returns the role whose ADMIN option a user acts by: its own, or else that of a group. If
+    /// there is none, returns the user.
+    private int adminFor(int role, int user) {
+        if (isSuperuser(user) || isAdmin(role, user)) {
+            return user;
+        }
+        var privileges = new RolePrivileges(ddl.view(), ddl.view().requireRole(user));
+        return ddl.view().objects(CatalogPrefix.ROLE_MEMBERSHIP).stream()
+                .map(RoleMembership.class::cast)
+                .filter(one ->
+                        one.role() == role
+                                && one.isAdmin()
+                                && privileges.hasPrivilegesOf(one.member()))
+                .map(RoleMembership::member)
+                .findFirst()
+                .orElse(user);
+    }
+
+    private boolean isAdmin(int role, int member) {
+        return grants(role, member).stream().anyMatch(RoleMembership::isAdmin);
+    }
+
+    private boolean isNewerAdmin(int role, int member) {
+        return grants(role, member).stream().anyMatch(grant -> grant.isAdmin() && grant.isNewer());
+    }
+
+    /// Refuses ADMIN for a member from which the grantor has its own, because such a grant would
+    /// outlast every REVOKE from the member.
+    private void checkNotCircular(int role, int member, int grantor) {
+        var seen = new HashSet<>(List.of(member));
+        var open = new ArrayDeque<>(List.of(grantor));
+        while (!open.isEmpty()) {
+            int next = open.pop();
+            if (isSuperuser(next) || !isAdmin(role, next)) {
+                return;
+            }
+            if (seen.add(next)) {
+                grants(role, next).stream()
+                        .filter(RoleMembership::isAdmin)
+                        .forEach(grant -> open.push(grant.grantor()));
+            }
+        }
+        throw new SqlException(
+                SqlState.INVALID_GRANT_OPERATION,
+                "ADMIN option cannot be granted back to your own grantor");
     }
 
     /// All superusers count as one grantor.
@@ -151,7 +211,11 @@ public final class MembershipDdl {
 
     private void leave(int role, int member, Revocation revocation) {
         var grants = grants(role, member);
-        var own = grants.stream().filter(grant -> isBy(grant, revocation.grantor)).toList();
+        int admin = revocation.isNamed ? revocation.grantor : adminFor(role, revocation.grantor);
+        var own =
+                grants.stream()
+                        .filter(grant -> isBy(grant, revocation.grantor) || isBy(grant, admin))
+                        .toList();
         boolean isOfOneGrantor =
                 grants.stream().anyMatch(RoleMembership::isNewer)
                         ? revocation.isNamed || !own.isEmpty()
@@ -176,7 +240,18 @@ public final class MembershipDdl {
             }
         }
         if (replace(grants, left)) {
-            revokeDependents(role, member, revocation.behavior);
+            revokeDependents(
+                    role,
+                    member,
+                    revocation.behavior,
+                    revoked.stream().anyMatch(RoleMembership::isNewer));
+        }
+        if (revoked.size() < grants.size() && grants.stream().noneMatch(RoleMembership::isNewer)) {
+            // PostgreSQL 15 ignores GRANTED BY, and shows only one of the grants.
+            ddl.warn(
+                    SqlState.WARNING,
+                    "role \"%s\" keeps what other grantors have granted it in role \"%s\""
+                            .formatted(name(member), name(role)));
         }
     }
 
@@ -194,7 +269,9 @@ public final class MembershipDdl {
     }
 
     /// Handles the grants of a role by a member that has lost its ADMIN option.
-    private void revokeDependents(int role, int admin, DropBehavior behavior) {
+    ///
+    /// @param isNewer whether the revoked grant has named INHERIT or SET
+    private void revokeDependents(int role, int admin, DropBehavior behavior, boolean isNewer) {
         var grantors = new ArrayDeque<>(List.of(admin));
         while (!grantors.isEmpty()) {
             int grantor = grantors.pop();
@@ -211,8 +288,9 @@ public final class MembershipDdl {
                     if (replace(membership.grants(), left)) {
                         grantors.add(membership.member());
                     }
-                } else if (membership.grants().stream()
-                        .anyMatch(grant -> grant.isNewer() && !left.contains(grant))) {
+                } else if (isNewer
+                        || membership.grants().stream()
+                                .anyMatch(grant -> grant.isNewer() && !left.contains(grant))) {
                     throw SqlErrors.stillDependedOn("dependent privileges exist")
                             .withHint("Use CASCADE to revoke them too.");
                 }

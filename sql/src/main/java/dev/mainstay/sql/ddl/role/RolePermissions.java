@@ -125,5 +125,7 @@ public final class RolePermissions {
                 || !from.stream().allMatch(role -> permissions.hasPrivilegesOf(ddl.role(role)))) {
             throw SqlErrors.denied("permission denied to reassign objects");
         }
+        // The new owner's SECURITY DEFINER functions and views would act in its name.
+        permissions.checkMember(to);
     }
 }
