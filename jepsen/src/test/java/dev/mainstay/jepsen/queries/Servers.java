@@ -238,9 +238,14 @@ final class Servers implements AutoCloseable {
             lines.sort(null);
         }
         // PostgreSQL reports the type modifier of an expression as its planner has simplified it.
+        // For EXCEPT and INTERSECT, version 18 takes that of one input, though the view has none.
         boolean hasModifiers =
                 statement.text().matches("(?s)(.*; )?select \\* from .*")
-                        && !statement.text().matches("(?s)create view .*(coalesce\\(|case ).*");
+                        && !statement
+                                .text()
+                                .matches(
+                                        "(?s)create view .*(coalesce\\(|case | except | intersect"
+                                                + " ).*");
         var columns =
                 answer.columns().stream()
                         .map(column ->
