@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
@@ -94,7 +95,16 @@ final class RowFieldLookup {
                 }
                 yield fields;
             }
-            case Expr.FunctionCall call -> outputs(analysis, call);
+            case Expr.FunctionCall call -> {
+                // A function's only OUT parameter is its result, and no field of it.
+                var outputs = outputs(analysis, call);
+                yield outputs != null
+                                && outputs.size() == 1
+                                && ProcedureCatalog.get(analysis.catalog, call.function()).kind()
+                                        != RoutineKind.PROCEDURE
+                        ? null
+                        : outputs;
+            }
             case Expr.Var variable -> ofVariable(analysis, level, variable);
             case Expr.Param parameter -> ofParameter(analysis, parameter);
             default -> null;

@@ -113,7 +113,26 @@ public record NotNullConstraint(int oid, String name, Column column) {
                 .orElse(null);
     }
 
-    private static List<NotNullConstraint> ofOwner(CatalogView catalog, int owner) {
+    /// Returns the column or the domain of a constraint that exists.
+    public static ObjectAddress owner(CatalogView catalog, int oid) {
+        for (int owner : DerivedOids.owners(oid).toArray()) {
+            for (var one : ofOwner(catalog, owner)) {
+                if (one.oid == oid) {
+                    return one.on(owner);
+                }
+            }
+        }
+        throw new IllegalArgumentException("no NOT NULL constraint " + oid);
+    }
+
+    /// Returns the constrained column or domain, given the oid of the table or domain.
+    public ObjectAddress on(int owner) {
+        int kind = column.number() == 0 ? BuiltInObjects.CLASS_TYPE : BuiltInObjects.CLASS_RELATION;
+        return new ObjectAddress(kind, owner, column.number());
+    }
+
+    /// Returns the constraints of the table or domain with this oid.
+    public static List<NotNullConstraint> ofOwner(CatalogView catalog, int owner) {
         var table = catalog.relation(owner);
         var domain = table == null ? catalog.userType(owner) : null;
         return table != null ? of(table) : domain != null ? of(domain) : List.of();

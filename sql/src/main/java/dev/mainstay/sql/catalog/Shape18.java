@@ -69,6 +69,21 @@ public final class Shape18 {
         return variant != null && variant.namespace() == relation.namespace() ? variant : relation;
     }
 
+    /// Returns a relation with the columns that a session sees in it.
+    public static Relation seen(Relation relation, CatalogView catalog) {
+        return catalog.hasShape18() ? of(relation) : relation;
+    }
+
+    /// Returns the variant for the row type of its base, the base for that of a variant, and null
+    /// for any other type.
+    public static @Nullable Relation inOtherShape(int rowType) {
+        var type = CatalogKeys.isBuiltIn(rowType) ? Types.of(rowType) : null;
+        var variant = type == null || type.relation() == 0 ? null : BY_NAME.get(type.name());
+        return variant == null
+                ? null
+                : Types.isOfVariant(rowType) ? variant.base : variant.relation;
+    }
+
     /// Returns whether a type describes the rows of a system relation in the shape that the session
     /// does not have.
     public static boolean isOfOtherShape(int type, CatalogView catalog) {

@@ -7,10 +7,12 @@ import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.ExtensionMembers;
+import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.PublicationMember;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
@@ -88,7 +90,10 @@ public final class ObjectDescriptions {
         var relation = catalog.relation(oid);
         return relation == null
                 ? "column " + number + " of " + relation(oid)
-                : "column " + relation.column(number).name() + " of " + relation(oid);
+                : "column "
+                        + Shape18.seen(relation, catalog).column(number).name()
+                        + " of "
+                        + relation(oid);
     }
 
     private String constraint(int oid) {
@@ -110,7 +115,14 @@ public final class ObjectDescriptions {
                 }
             }
         }
-        return "constraint " + Integer.toUnsignedString(oid);
+        var notNull = NotNullConstraint.find(catalog, oid);
+        if (notNull == null) {
+            return "constraint " + Integer.toUnsignedString(oid);
+        }
+        var owner = NotNullConstraint.owner(catalog, oid);
+        return "constraint "
+                + notNull.name()
+                + (owner.column() == 0 ? "" : " on " + relation(owner.object()));
     }
 
     private String trigger(int oid) {

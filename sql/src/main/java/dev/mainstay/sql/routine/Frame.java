@@ -190,7 +190,15 @@ final class Frame implements AutoCloseable, CallStack.Entry {
     PgRecord coerceRow(PgRecord record, NamedTypes wanted, int type) {
         int base = RowTypes.base(catalog(), type);
         boolean fits = record.typeOid() == base && base != Oids.RECORD;
-        var fitted = fits ? record : new PgRecord(base, wanted, coerceFields(record, wanted));
+        var fitted =
+                fits
+                        ? record
+                        : new PgRecord(
+                                base,
+                                wanted,
+                                coerceFields(
+                                        RowTypes.inShapeOf(catalog(), record, wanted, base),
+                                        wanted));
         checkDomain(fitted, type);
         return fitted;
     }

@@ -11,7 +11,8 @@ final class RoutineCallSite {
     /// An empty result, which describes the result type.
     final RoutineResults shape;
 
-    final RoutineExecutor.Body body;
+    /// Null until the first call if the routine has settings of its own.
+    RoutineExecutor.@Nullable Body body;
 
     /// The catalog epoch for which the site is valid.
     final long epoch;
@@ -23,7 +24,7 @@ final class RoutineCallSite {
             Signature signature,
             RoutineExecutor.Callee callee,
             RoutineResults shape,
-            RoutineExecutor.Body body,
+            RoutineExecutor.@Nullable Body body,
             long epoch) {
         this.signature = signature;
         this.callee = callee;

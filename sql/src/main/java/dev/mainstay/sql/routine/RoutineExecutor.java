@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.BlockStep.VariableConflict;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,9 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     private final CallEnvironment environment;
 
     /// The bodies compiled at catalog epoch `epoch`.
-    private final Map<Signature, Body> bodies = new HashMap<>();
+    private final Map<BodyKey, Body> bodies = new HashMap<>();
+
+    private record BodyKey(Signature signature, boolean hasShape18) {}
 
     private long epoch;
 
@@ -270,20 +274,29 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
                         signature,
                         callee,
                         signature.results(catalog(), UNUSED),
-                        body(signature),
+                        hasOwnSettings(callee) ? null : body(signature, catalog()),
                         catalog().epoch());
         sites.put(caller, site);
         return site;
     }
 
+    private boolean hasOwnSettings(Callee callee) {
+        return !callee.options().settings().isEmpty()
+                || Shape18.isOfOtherShape(callee.body().returnType(), catalog());
+    }
+
     private RoutineResults run(RoutineCallSite site, @Nullable Object[] arguments) {
         var routine = site.signature.routine();
+        var ofCaller = site.body == null ? catalog() : null;
         return environment.within(
                 site.callee,
                 () -> {
                     var memory = routine.returnsSet() ? memory() : UNUSED;
                     var results = site.shape.fresh(memory);
                     try {
+                        if (site.body == null) {
+                            site.body = body(site.signature, Objects.requireNonNull(ofCaller));
+                        }
                         site.body.run(host, site, results, arguments);
                     } catch (StackOverflowError e) {
                         throw StatementErrors.tooDeep()
@@ -297,31 +310,52 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         return StatementMemory.of(String.valueOf(host.env().setting("work_mem")));
     }
 
-    private Body body(Signature signature) {
+    private Body body(Signature signature, CatalogView ofCaller) {
         if (epoch != catalog().epoch() || bodies.size() > KEPT) {
             bodies.clear();
             epoch = catalog().epoch();
         }
-        var known = bodies.get(signature);
+        var key = new BodyKey(signature, catalog().hasShape18());
+        var known = bodies.get(key);
         if (known == null) {
-            known = translate(signature);
+            known = underOwnPath(catalog(), ofCaller, catalog -> translate(signature, catalog));
             // A SQL function reads a literal such as 'now' anew for each calling statement.
             if (!(known instanceof SqlBody
                     && DateTimeKeywords.meansMoment(signature.routine().source()))) {
-                bodies.put(signature, known);
+                bodies.put(key, known);
             }
         }
         return known;
     }
 
-    private Body translate(Signature signature) {
+    /// Compiles a body under the search path of the routine's SET clause. Release 0.3 used the
+    /// caller's path, so that one is still tried for a body that would fail.
+    private static <T> T underOwnPath(
+            CatalogView own, CatalogView ofCaller, Function<CatalogView, T> compile) {
+        try {
+            return compile.apply(own);
+        } catch (SqlException e) {
+            boolean missesName = e.state().code().startsWith("42");
+            if (!missesName || own.searchPath().equals(ofCaller.searchPath())) {
+                throw e;
+            }
+            try {
+                return compile.apply(ofCaller);
+            } catch (SqlException _) {
+                throw e;
+            }
+        }
+    }
+
+    private Body translate(Signature signature, CatalogView catalog) {
         if (signature.columns() != null && signature.routine().language().equals("sql")) {
             // Only the call says which columns a function of type record must return.
-            new SqlBodyCheck(signature, catalog(), host.env().formats()).run();
+            new SqlBodyCheck(signature, catalog, host.env().formats()).run();
         }
         return signature.routine().language().equals("sql")
-                ? SqlBody.of(signature, catalog())
-                : compilePlpgsql(signature);
+                ? SqlBody.of(signature, catalog)
+                : compilePlpgsql(
+                        signature, catalog, () -> conflicts.of(signature.routine(), host.env()));
     }
 
     /// Returns the parameters of a SQL function, for analyzing its body.
@@ -331,7 +365,21 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
     }
 
     /// Validates the body of a new routine, and throws its first error.
-    public static void check(Routine routine, CatalogView catalog, Formats formats) {
+    ///
+    /// @param own the catalog under the search path of the routine's SET clause
+    public static void check(
+            Routine routine, CatalogView own, CatalogView ofSession, Formats formats) {
+        var _ =
+                underOwnPath(
+                        own,
+                        ofSession,
+                        catalog -> {
+                            check(routine, catalog, formats);
+                            return routine;
+                        });
+    }
+
+    private static void check(Routine routine, CatalogView catalog, Formats formats) {
         var types = routine.parameters().stream().map(Routine.Parameter::type).toList();
         var signature = new Signature(routine, types, routine.returnType(), null, List.of());
         if (routine.language().equals("sql")) {
@@ -344,11 +392,6 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
         } else {
             compilePlpgsql(signature, catalog, () -> VariableConflict.ERROR);
         }
-    }
-
-    private PlpgsqlBody compilePlpgsql(Signature signature) {
-        return compilePlpgsql(
-                signature, catalog(), () -> conflicts.of(signature.routine(), host.env()));
     }
 
     private static PlpgsqlBody compilePlpgsql(
@@ -435,7 +478,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
 
     /// Runs a DO block.
     public void run(String text) {
-        var results = new RoutineResults(false, Types.get(Oids.VOID), null, memory());
+        var results = new RoutineResults(false, Types.get(Oids.VOID), null, false, memory());
         var names = new VariableScope(null, null);
         var code =
                 code(

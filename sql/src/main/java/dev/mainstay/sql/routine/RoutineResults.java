@@ -26,11 +26,20 @@ final class RoutineResults {
     /// The fields of the result rows; null for a scalar type, or a `record` of unknown shape.
     private final @Nullable NamedTypes row;
 
+    /// Whether the fields are the OUT parameters.
+    private final boolean isRowOfOutputs;
+
     private final StatementMemory memory;
     private final List<@Nullable Object> values = new ArrayList<>();
     private @Nullable Object value;
 
-    RoutineResults(boolean isSet, PgType plain, @Nullable NamedTypes row, StatementMemory memory) {
+    RoutineResults(
+            boolean isSet,
+            PgType plain,
+            @Nullable NamedTypes row,
+            boolean isRowOfOutputs,
+            StatementMemory memory) {
+        this.isRowOfOutputs = isRowOfOutputs;
         this.isSet = isSet;
         this.plain = plain;
         this.type = plain.oid();
@@ -40,7 +49,7 @@ final class RoutineResults {
 
     /// Returns an empty result of the same type, for another call.
     RoutineResults fresh(StatementMemory others) {
-        return new RoutineResults(isSet, plain, row, others);
+        return new RoutineResults(isSet, plain, row, isRowOfOutputs, others);
     }
 
     @Nullable NamedTypes row() {
@@ -212,8 +221,9 @@ final class RoutineResults {
     /// Returns the values of the OUT parameters as the result.
     @Nullable Object ofOutputs(Frame frame) {
         var outputs = frame.code.outputs();
-        if (outputs.size() == 1 && row == null) {
-            return frame.get(outputs.getFirst());
+        if (outputs.size() == 1 && !isRowOfOutputs) {
+            var only = frame.get(outputs.getFirst());
+            return type == Oids.RECORD ? coerceStrictly(frame, only, type) : only;
         }
         @Nullable Object[] fields = new @Nullable Object[outputs.size()];
         for (int i = 0; i < fields.length; i++) {

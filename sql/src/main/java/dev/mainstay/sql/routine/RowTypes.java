@@ -2,6 +2,7 @@ package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.NamedTypes;
@@ -49,6 +50,31 @@ final class RowTypes {
                         columns.stream().map(RowColumn::type).toList(),
                         columns.stream().map(RowColumn::typmod).toList())
                 .withCollations(columns.stream().map(RowColumn::collation).toList());
+    }
+
+    /// Arranges a row by its fields' names if `type` is the row type of a system relation, and the
+    /// row has that relation's columns in the other shape. Returns any other row as it is.
+    static PgRecord inShapeOf(CatalogView catalog, PgRecord row, NamedTypes wanted, int type) {
+        var other = Shape18.inOtherShape(type);
+        var own =
+                other == null
+                        ? null
+                        : row.types() instanceof NamedTypes named
+                                ? named
+                                : of(catalog, row.typeOid());
+        if (other == null
+                || own == null
+                || !own.names().equals(other.columns().stream().map(Column::name).toList())) {
+            return row;
+        }
+        var types = new ArrayList<PgType>();
+        @Nullable Object[] fields = new @Nullable Object[wanted.size()];
+        for (int i = 0; i < fields.length; i++) {
+            int at = own.names().indexOf(wanted.names().get(i));
+            types.add(at < 0 ? wanted.get(i) : own.get(at));
+            fields[i] = at < 0 ? null : row.fields()[at];
+        }
+        return record(NamedTypes.of(wanted.names(), types), fields);
     }
 
     /// Returns the number of fields, without dropped columns.

@@ -9,6 +9,7 @@ import dev.mainstay.sql.deparse.ObjectNameText;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.PolymorphicTypes;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -98,7 +99,17 @@ record Signature(
 
     RoutineResults results(CatalogView catalog, StatementMemory memory) {
         return new RoutineResults(
-                routine.returnsSet(), RowTypes.type(catalog, result), row(catalog), memory);
+                routine.returnsSet(),
+                RowTypes.type(catalog, result),
+                row(catalog),
+                hasRowOfOutputs(),
+                memory);
+    }
+
+    /// Returns whether the OUT parameters are the fields of the result. A function's only one is
+    /// the result itself, even if it is a row.
+    private boolean hasRowOfOutputs() {
+        return outputs().size() > (routine.kind() == RoutineKind.PROCEDURE ? 0 : 1);
     }
 
     private @Nullable NamedTypes row(CatalogView catalog) {
@@ -106,7 +117,7 @@ record Signature(
             return RowTypes.of(catalog, result);
         }
         var outputs = outputs();
-        if (outputs.isEmpty()) {
+        if (!hasRowOfOutputs()) {
             return columns;
         }
         var names = new ArrayList<String>();

@@ -135,8 +135,7 @@ final class VariableAllocator {
         if (relation == null) {
             throw ObjectErrors.noRelation(table);
         }
-        var column =
-                (catalog.hasShape18() ? Shape18.of(relation) : relation).column(names.getLast());
+        var column = Shape18.seen(relation, catalog).column(names.getLast());
         if (column == null) {
             throw ObjectErrors.noColumn(names.getLast(), table);
         }

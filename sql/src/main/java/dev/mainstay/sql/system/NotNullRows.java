@@ -4,8 +4,13 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.NotNullConstraint;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.kind.DependencyType;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +74,38 @@ final class NotNullRows {
                 .letter(' ')
                 .letter(' ')
                 .letter(' ');
+    }
+
+    /// Returns the rows of `pg_depend`. DROP needs none, because a constraint is a part of its
+    /// column or domain.
+    ///
+    /// @param oid the only constraint, table or domain that is wanted, or null
+    static List<ObjectDependencies.Edge> dependencies(CatalogView catalog, @Nullable Integer oid) {
+        if (!catalog.hasShape18()) {
+            return List.of();
+        }
+        var owners = new LinkedHashSet<Integer>();
+        if (oid == null) {
+            catalog.relations().forEach(table -> owners.add(table.oid()));
+            for (var object : catalog.objects(CatalogPrefix.TYPE)) {
+                if (object instanceof UserType type) {
+                    owners.add(type.oid());
+                }
+            }
+        } else {
+            owners.add(
+                    NotNullConstraint.find(catalog, oid) == null
+                            ? oid
+                            : NotNullConstraint.owner(catalog, oid).object());
+        }
+        var edges = new ArrayList<ObjectDependencies.Edge>();
+        for (int owner : owners) {
+            for (var one : NotNullConstraint.ofOwner(catalog, owner)) {
+                var self = new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, one.oid(), 0);
+                edges.add(new ObjectDependencies.Edge(self, one.on(owner), DependencyType.AUTO));
+            }
+        }
+        return edges;
     }
 
     /// @param oid the only constraint that is wanted, or null

@@ -490,7 +490,11 @@ public final class ObjectDependencies {
     static void read(SystemScan request) {
         ExtensionTables.dependencies(request);
         var oid = request.oid(2) == null ? request.oid(5) : request.oid(2);
-        for (var edge : oid == null ? of(request.catalog()) : around(oid, request.catalog())) {
+        var edges =
+                new ArrayList<>(
+                        oid == null ? of(request.catalog()) : around(oid, request.catalog()));
+        edges.addAll(NotNullRows.dependencies(request.catalog(), oid));
+        for (var edge : edges) {
             var self = edge.dependent();
             var on = edge.on();
             if (request.wants(2, self.object()) && request.wants(5, on.object())) {

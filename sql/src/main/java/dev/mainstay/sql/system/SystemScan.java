@@ -87,7 +87,7 @@ record SystemScan(
 
     /// Returns the columns that the session sees in a relation.
     List<Column> columns(Relation relation) {
-        return (catalog.hasShape18() ? Shape18.of(relation) : relation).columns();
+        return Shape18.seen(relation, catalog).columns();
     }
 
     /// Returns whether the scan wants the rows that describe no relation.

@@ -9,7 +9,9 @@ import dev.mainstay.sql.ast.ObjectStmt.CreateFunctionStmt;
 import dev.mainstay.sql.ast.ObjectStmt.FunctionParameter;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
@@ -87,7 +89,24 @@ public final class CreateRoutine {
         ddl.put(routine);
         if (!draft.language().equals("internal")
                 && !"off".equals(ddl.context.env().setting("check_function_bodies"))) {
-            RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
+            RoutineExecutor.check(
+                    routine, viewOf(routine), ddl.view(), ddl.context.env().formats());
+        }
+    }
+
+    /// Returns the catalog under the search path that a routine sets.
+    private CatalogView viewOf(Routine routine) {
+        var path = routine.settings().get("search_path");
+        if (path == null) {
+            return ddl.view();
+        }
+        var env = ddl.context.env();
+        var outer = String.valueOf(env.setting("search_path"));
+        env.set("search_path", path, true);
+        try {
+            return CatalogHistory.withSearchPathOf(env.catalog(), ddl.view());
+        } finally {
+            env.set("search_path", outer, true);
         }
     }
 

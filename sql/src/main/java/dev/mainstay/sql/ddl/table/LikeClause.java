@@ -15,6 +15,7 @@ import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.GeneratedNames;
 import dev.mainstay.sql.ddl.IndexStorage;
@@ -52,7 +53,7 @@ final class LikeClause {
         this.naming = naming;
         this.clause = clause;
         var found = ddl.get(clause.relation());
-        this.source = found.relation();
+        this.source = Shape18.seen(found.relation(), ddl.view());
         if (found.kind() == RelationKind.SEQUENCE) {
             throw SqlErrors.wrongObjectType(
                             "relation \"" + found.name() + "\" is invalid in LIKE clause")

@@ -11,6 +11,7 @@ import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.copy.CopyColumn;
 import dev.mainstay.sql.copy.CopyOptions;
 import dev.mainstay.sql.copy.CopyReader;
@@ -62,7 +63,8 @@ final class CopyCommand {
         var table =
                 statement.isFrom()
                         ? target(statement, name)
-                        : context.engine().relation(name, context.work());
+                        : Shape18.seen(
+                                context.engine().relation(name, context.work()), context.view());
         var columns = columns(statement, table);
         checkForced(options, table, columns);
         try (var progress = new CopyProgress(context.progress, statement.isFrom(), table.oid())) {

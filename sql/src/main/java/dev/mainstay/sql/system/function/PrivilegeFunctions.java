@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
+import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
@@ -314,10 +315,11 @@ final class PrivilegeFunctions {
             @Nullable Object table,
             @Nullable Object column,
             @Nullable Object privileges) {
-        var relation = relation(call, table);
-        if (relation == null) {
+        var named = relation(call, table);
+        if (named == null) {
             return null;
         }
+        var relation = Shape18.seen(named, call.env().catalog());
         int number = 0;
         if (column instanceof Short attribute) {
             number = attribute;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type.time;
 
+import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
@@ -64,7 +65,11 @@ public final class IntervalFields {
         }
         int precision = typmod & 0xFFFF;
         if (precision != PRECISION_FULL) {
-            micros = SecondsPrecision.round(micros, precision, "interval");
+            long rounded = SecondsPrecision.round(micros, precision, "interval");
+            if (Long.signum(rounded) * Long.signum(micros) < 0) {
+                throw SqlErrors.datetimeOverflow("interval out of range");
+            }
+            micros = rounded;
         }
         return new Interval(months, days, micros);
     }
