@@ -131,6 +131,15 @@ public final class InheritanceTree {
         return constraint.kind() == ConstraintKind.CHECK && !constraint.isNoInherit();
     }
 
+    /// Returns the identity that a column has itself, or shares with an ancestor of its partition.
+    public static IdentityKind identity(CatalogView catalog, Relation table, Column column) {
+        var parent = column.identity() == IdentityKind.NONE ? partitionedParent(catalog, table) : null;
+        var above = parent == null || column.isDropped() ? null : parent.column(column.name());
+        return parent == null || above == null || column.defaultText() != null
+                ? column.identity()
+                : identity(catalog, parent, above);
+    }
+
     /// Returns the sequence of an identity column, which a partition shares with its ancestors; or
     /// 0.
     public static int identitySequence(CatalogView catalog, Relation table, String name) {

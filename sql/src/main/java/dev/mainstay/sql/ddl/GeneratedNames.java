@@ -63,6 +63,17 @@ public final class GeneratedNames {
                                 || hasConstraint(namespace, name));
     }
 
+    /// Returns a free name for a partition's part of a foreign key, when the key's own name is
+    /// taken. PostgreSQL 15 makes a new default name, and 18 appends a number to the key's name. A
+    /// dump of either version may give another key the name that the other version would generate.
+    public String foreignKeyPart(RelationDraft table, String key, List<String> columns) {
+        var others = table.constraintNames();
+        if (!ddl.view().hasShape18()) {
+            return constraint(table.name, columns(columns), "fkey", table.namespace, others);
+        }
+        return constraint(key, null, "", table.namespace, others);
+    }
+
     public String statistics(String table, String columns, int namespace) {
         return firstFree(
                 table,
@@ -75,8 +86,9 @@ public final class GeneratedNames {
         boolean isTaken(String name);
     }
 
+    /// @param label the end of the name, before any number. If it is empty, there is always a number.
     private String firstFree(String first, @Nullable String second, String label, Taken taken) {
-        var name = DefaultNames.join(first, second, label);
+        var name = DefaultNames.join(first, second, label.isEmpty() ? "1" : label);
         for (int pass = 1; taken.isTaken(name); pass++) {
             name = DefaultNames.join(first, second, label + pass);
         }

@@ -17,6 +17,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.system.IndexColumns;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -143,7 +144,7 @@ public final class KeyConstraintDdl {
                         ? new ExclusionDdl(ddl, naming).temporalIndex(table, constraint)
                         : uniqueIndex(table, key);
         var made =
-                index.withName(name(table, key))
+                index.withName(name(table, key, index))
                         .withIsPrimary(key.isPrimary())
                         .withIsDeferrable(constraint.attributes().deferrable());
         table.add(made);
@@ -202,14 +203,14 @@ public final class KeyConstraintDdl {
         return column;
     }
 
-    private String name(RelationDraft table, KeySpec key) {
+    private String name(RelationDraft table, KeySpec key, Index index) {
         var given = key.constraint.conname();
         if (given == null) {
             return key.isPrimary()
                     ? naming.relation(table.name, null, "pkey", table.namespace, true)
                     : naming.relation(
                             table.name,
-                            GeneratedNames.columns(key.columns),
+                            GeneratedNames.columns(IndexColumns.names(table.build(), index)),
                             "key",
                             table.namespace,
                             true);

@@ -225,12 +225,7 @@ final class PartitionParts {
                     key.columns().stream().map(column -> parent.column(column).name()).toList();
             var name =
                     names.contains(key.name())
-                            ? naming.constraint(
-                                    child.name,
-                                    GeneratedNames.columns(referencingNames),
-                                    "fkey",
-                                    child.namespace,
-                                    names)
+                            ? naming.foreignKeyPart(child, key.name(), referencingNames)
                             : key.name();
             own =
                     copy(key, name)

@@ -29,34 +29,31 @@ final class ReferencedPartitions {
 
     /// Adds the keys for all partitions of the table that a key refers to.
     void addKeysBelow(RelationDraft table, Constraint key, GeneratedNames naming) {
+        addKeysBelow(table, key, key.name(), naming);
+    }
+
+    /// @param stem the name of the key at which the statement began
+    private void addKeysBelow(RelationDraft table, Constraint key, String stem, GeneratedNames naming) {
         var referenced = ddl.view().relation(requireNonNull(key.foreign()).table());
         if (referenced != null && referenced.isPartitioned()) {
             ddl.view()
                     .children(referenced.oid())
-                    .forEach(partition -> addKey(table, key, partition, naming));
+                    .forEach(partition -> addKey(table, key, partition, stem, naming));
         }
     }
 
     private void addKey(
-            RelationDraft table, Constraint key, Relation partition, GeneratedNames naming) {
+            RelationDraft table, Constraint key, Relation partition, String stem, GeneratedNames naming) {
         Interrupts.check();
         var f = requireNonNull(key.foreign());
         var referenced = ddl.current(f.table());
         ddl.lock(partition, TableLockMode.SHARE_ROW_EXCLUSIVE);
         var columns =
-                GeneratedNames.columns(
-                        key.columns().stream()
-                                .map(column -> table.columns.get(column - 1).name())
-                                .toList());
+key.columns().stream().map(column -> table.columns.get(column - 1).name()).toList();
         var copy =
                 Constraint.of(
                                 ddl.newOid(),
-                                naming.constraint(
-                                        table.name,
-                                        columns,
-                                        "fkey",
-                                        table.namespace,
-                                        Set.copyOf(table.constraintNames())),
+                                naming.foreignKeyPart(table, stem, columns),
                                 key.kind())
                         .withColumns(key.columns())
                         .withIndex(InheritanceTree.childPart(partition, key.index()));
@@ -80,7 +77,7 @@ final class ReferencedPartitions {
                         .enforced(key.isEnforced());
         table.constraints.add(copy);
         table.parentParts.put(copy.oid(), key.oid());
-        addKeysBelow(table, copy, naming);
+        addKeysBelow(table, copy, stem, naming);
     }
 
     /// Extends the foreign keys that refer to a partitioned table to its new partition.
@@ -96,7 +93,7 @@ final class ReferencedPartitions {
                 ddl.lock(other, TableLockMode.SHARE_ROW_EXCLUSIVE);
                 var draft = new RelationDraft(ddl.current(other.oid()));
                 var naming = new GeneratedNames(ddl);
-                keys.forEach(key -> addKey(draft, key, ddl.current(partition), naming));
+                keys.forEach(key -> addKey(draft, key, ddl.current(partition), key.name(), naming));
                 ddl.put(draft.build());
             }
         }
