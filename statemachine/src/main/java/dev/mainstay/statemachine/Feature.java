@@ -147,6 +147,9 @@ public enum Feature {
     /// A database in which case and character classes follow LC_CTYPE.
     CTYPE(4, "LC_CTYPE"),
 
+    /// The provider `builtin`, and the predefined collations of PostgreSQL 16 to 18.
+    NEWER_COLLATIONS(4, "a collation of PostgreSQL 16 or later"),
+
     /// A subscription stores that its tables mirror the publisher's.
     MIRROR_SUBSCRIPTIONS(4, "a subscription with mirror = true"),
 

@@ -28,9 +28,11 @@ record SourceLocale(boolean isIcu, String name, String ctype) {
                                     + " current_database()")
                         .getFirst();
         boolean isIcu = row.get(2).equals("i");
-        // The provider `builtin` converts case by its own locale.
-        var ctype = row.get(row.get(2).equals("b") ? 1 : 3);
-        return new SourceLocale(isIcu, row.get(isIcu ? 1 : 0), ctype);
+        if (row.get(2).equals("b")) {
+            // The provider `builtin` sorts by code points, and converts case by its own locale.
+            return new SourceLocale(false, UNICODE, row.get(1));
+        }
+        return new SourceLocale(isIcu, row.get(isIcu ? 1 : 0), row.get(3));
     }
 
     boolean sortsByCodePoints() {
@@ -42,8 +44,15 @@ record SourceLocale(boolean isIcu, String name, String ctype) {
         return ctype.equals("C") || ctype.equals("POSIX");
     }
 
+    private boolean hasFullCase() {
+        return ctype.equals("PG_UNICODE_FAST");
+    }
+
     /// Returns the options of CREATE DATABASE. C.UTF-8 stands for a locale that the target lacks.
     String options(SqlConnection target) {
+        if (hasFullCase()) {
+            return " LOCALE_PROVIDER builtin BUILTIN_LOCALE " + literal(ctype);
+        }
         var order =
                 isIcu
                         ? " LOCALE_PROVIDER icu ICU_LOCALE " + literal(name)
@@ -71,6 +80,7 @@ record SourceLocale(boolean isIcu, String name, String ctype) {
         if (target.isTrue("SELECT upper(chr(233) COLLATE \"C\") <> chr(233)")) {
             cause = "dates from an earlier release, and ignores LC_CTYPE";
         } else if (own.isAscii() != isAscii()
+                || own.hasFullCase() != hasFullCase()
                 || (isAscii() && own.isIcu != isIcu)
                 || !source.value(dottedI).equals(target.value(dottedI))) {
             cause =

@@ -13,11 +13,6 @@ import java.util.Map;
 /// Resolves the names of collations.
 public final class Collations {
 
-    /// The predefined collations of PostgreSQL 16 and 17, and the older ones that equal them. They
-    /// are only other names, so a user's collation of the same name comes first.
-    private static final Map<String, String> ALIASES =
-            Map.of("unicode", "und-x-icu", "pg_c_utf8", "C.utf8");
-
     private Collations() {}
 
     /// Returns the oid of a collation. Throws 42704 if there is none.
@@ -42,10 +37,6 @@ public final class Collations {
         var searched =
                 schema == null ? path : List.of(QualifiedName.namespace(schema, catalog, location));
         var found = CollationCatalog.of(catalog).find(searched, qualified.name());
-        var alias = ALIASES.get(qualified.name());
-        if (found == null && alias != null && searched.contains(BuiltInObjects.PG_CATALOG)) {
-            found = CollationCatalog.of(catalog).find(BuiltInObjects.PG_CATALOG, alias);
-        }
         if (found == null) {
             throw SqlErrors.undefinedObject(
                             "collation \"%s\" for encoding \"UTF8\" does not exist"

@@ -59,7 +59,9 @@ final class FunctionCallAnalyzer {
                             !names.isEmpty());
             case Found.Conversion(int type) -> {
                 CallChecks.plain(call);
-                yield scope.analysis.coercions.toType(
+                // `json(x)` has the value of a cast, but PostgreSQL 18 shows it as it was written.
+                var form = scope.analysis.catalog.hasShape18() && type == Oids.JSON ? SqlJsonAnalyzer.ofCall(scope, call, arguments) : null;
+                yield form != null ? form : scope.analysis.coercions.toType(
                         arguments.getFirst(),
                         type,
                         -1,

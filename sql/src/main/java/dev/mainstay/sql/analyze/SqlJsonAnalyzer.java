@@ -16,12 +16,16 @@ import dev.mainstay.sql.query.SqlJsonCalls;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Analyzes IS JSON and the constructors of SQL/JSON, and leaves the forms with a path to
 /// [JsonQueryAnalyzer].
 final class SqlJsonAnalyzer {
+
+    private static final Set<Integer> PARSED_TYPES =
+            Set.of(Oids.BYTEA, Oids.TEXT, Oids.VARCHAR, Oids.UNKNOWN, Oids.JSON, Oids.JSONB);
 
     private final JsonOperands operands;
     private final QueryScope scope;
@@ -73,7 +77,7 @@ final class SqlJsonAnalyzer {
             case OBJECT -> arguments.isEmpty();
             case ARRAY -> true;
             case ARRAYAGG, SCALAR, SERIALIZE -> arguments.size() == 1;
-            case PARSE -> arguments.size() == 1 && arguments.getFirst().type() == Oids.BYTEA;
+            case PARSE -> arguments.size() == 1 && PARSED_TYPES.contains(arguments.getFirst().type());
             default -> false;
         };
     }

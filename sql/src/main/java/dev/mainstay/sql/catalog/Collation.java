@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A collation; a row of `pg_collation`.
 ///
-/// @param provider `d` for the database's default, `c` for libc, `i` for ICU
+/// @param provider `d` for the database's default, `c` for libc, `i` for ICU, `b` for builtin
 /// @param encoding -1 if the collation suits all encodings
-/// @param locale LC_COLLATE for libc, or ICU's locale
+/// @param locale LC_COLLATE for libc, or the other providers' locale
 /// @param ctype LC_CTYPE for libc
 /// @param version the collator's version when the collation was created or refreshed, or null
 @Copyable
@@ -34,6 +34,11 @@ public record Collation(
     public static final int C = 950;
     private static final int POSIX = 951;
 
+    static final int UNICODE = 963;
+    private static final int PG_C_UTF8 = 811;
+    private static final int PG_UNICODE_FAST = 6411;
+
+    public static final char BUILTIN = 'b';
     public static final char LIBC = 'c';
     public static final char ICU = 'i';
     public static final int UTF8 = 6;
@@ -43,6 +48,12 @@ public record Collation(
         return oid != 0 && oid != DEFAULT && oid != C && oid != POSIX;
     }
 
+    /// Returns whether PostgreSQL 16 or later has added the predefined collation. Storing its oid
+    /// needs `Feature.NEWER_COLLATIONS`, and a user's collation of the same name comes first.
+    public static boolean isNewer(int oid) {
+        return oid == UNICODE || oid == PG_C_UTF8 || oid == PG_UNICODE_FAST;
+    }
+
     /// Returns whether CREATE COLLATION has made the collation.
     public static boolean isUserDefined(int oid) {
         return oid >= CatalogKeys.FIRST_OID && oid < PredefinedCollations.FIRST_LOCALE_OID;
@@ -50,9 +61,11 @@ public record Collation(
 
     /// Returns the rules of a collation other than the default.
     public Collator collator() {
-        return provider == ICU
-                ? Collator.of(Collator.Kind.ICU, locale, isDeterministic)
-                : LibcLocales.collator(locale);
+        return switch (provider) {
+            case ICU -> Collator.of(Collator.Kind.ICU, locale, isDeterministic);
+            case BUILTIN -> Collator.C;
+            default -> LibcLocales.collator(locale);
+        };
     }
 
     @Override
@@ -74,7 +87,7 @@ public record Collation(
 
     /// Returns the collation with the version of this node's ICU.
     public Collation refreshed() {
-        var actual = collator().version();
+        var actual = provider == BUILTIN ? BuiltinLocales.VERSION : collator().version();
         return withVersion(actual.isEmpty() ? null : actual);
     }
 }

@@ -60,12 +60,12 @@ public final class CollationCatalog {
     public @Nullable Collation find(int namespace, String name) {
         var predefined =
                 namespace == BuiltInObjects.PG_CATALOG ? PredefinedCollations.named(name) : null;
-        return predefined != null
+        return predefined != null && !Collation.isNewer(predefined.oid())
                 ? predefined
                 : userDefined().stream()
                         .filter(one -> one.namespace() == namespace && one.name().equals(name))
                         .findAny()
-                        .orElse(null);
+                        .orElse(predefined);
     }
 
     public List<Collation> userDefined() {
@@ -74,15 +74,18 @@ public final class CollationCatalog {
                 .toList();
     }
 
-    /// Returns the first collation of this name in the schemas, or null.
+    /// Returns the first collation of this name in the schemas, or null. One that
+    /// [Collation#isNewer] comes last.
     public @Nullable Collation find(List<Integer> searchPath, String name) {
+        Collation newer = null;
         for (int namespace : searchPath) {
             var found = find(namespace, name);
-            if (found != null) {
+            if (found != null && !Collation.isNewer(found.oid())) {
                 return found;
             }
+            newer = found == null ? newer : found;
         }
-        return null;
+        return newer;
     }
 
     public boolean isVisible(Collation collation) {
@@ -149,11 +152,14 @@ public final class CollationCatalog {
     /// Returns the collator that decides about case and character classes under a collation. For
     /// libc that is the one of LC_CTYPE, which may differ from the one that orders.
     public Collator ctype(int collation) {
+        var found = collation == 0 || collation == Collation.DEFAULT ? null : get(collation);
+        if (found != null && found.provider() == Collation.BUILTIN) {
+            return BuiltinLocales.ctype(found.locale());
+        }
         if (collation == 0 || !obeysCtype()) {
             return collator(collation);
         }
-        if (collation != Collation.DEFAULT) {
-            var found = get(collation);
+        if (found != null) {
             return found.provider() == Collation.ICU
                     ? found.collator()
                     : LibcLocales.ctype(found.ctype());

@@ -31,8 +31,12 @@ public final class LibcLocales {
         return name.equals("C") || name.equals("POSIX");
     }
 
-    /// Returns the rules for case and character classes of a locale that [#exists].
+    /// Returns the rules for case and character classes of a locale that [#exists], or of a
+    /// database's [PgDatabase#ctype].
     public static Collator ctype(String name) {
+        if (name.equals(BuiltinLocales.UNICODE_FAST)) {
+            return Collator.FULL_CASE;
+        }
         return isAscii(name) ? Collator.ASCII : collator(name);
     }
 
@@ -49,17 +53,5 @@ public final class LibcLocales {
                         Collator.Kind.LIBC,
                         NAME.matcher(name).replaceFirst("$1-$2") + OPTIONS,
                         true);
-    }
-
-    /// Returns the locale that sorts and converts case as one of PostgreSQL's provider `builtin`.
-    public static String ofBuiltinProvider(String locale) {
-        return switch (locale) {
-            case "C" -> locale;
-            case "C.UTF-8", "C.UTF8" -> "C.UTF-8";
-            case "PG_UNICODE_FAST" -> throw SqlException.unsupported("the locale " + locale);
-            default ->
-                    throw SqlErrors.wrongObjectType(
-                            "invalid locale name \"" + locale + "\" for builtin provider");
-        };
     }
 }

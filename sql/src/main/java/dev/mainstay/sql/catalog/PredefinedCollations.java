@@ -42,7 +42,7 @@ public final class PredefinedCollations {
                     row.letter("collprovider"),
                     Integer.parseInt(row.text("collencoding")),
                     Objects.requireNonNullElse(row.optional("collcollate"), ""),
-                    null);
+                    row.letter("collprovider") == Collation.BUILTIN ? BuiltinLocales.VERSION : null);
         }
         return found;
     }
@@ -54,6 +54,9 @@ public final class PredefinedCollations {
             var tag = row.text("tag");
             var version = row.text("version");
             found.add(oid, tag + "-x-icu", Collation.ICU, -1, tag, version);
+            if (tag.equals("und")) {
+                found.add(Collation.UNICODE, "unicode", Collation.ICU, -1, tag, version);
+            }
             if (LANGUAGE_AND_COUNTRY.matcher(tag).matches()) {
                 for (var suffix : LIBC_SUFFIXES) {
                     var name = tag.replace('-', '_') + suffix;
@@ -89,7 +92,7 @@ public final class PredefinedCollations {
     }
 
     static @Nullable Collation of(int oid) {
-        return (oid < FIRST_LOCALE_OID ? BASIC : Locales.ALL).byOid.get(oid);
+        return (oid < FIRST_LOCALE_OID && oid != Collation.UNICODE ? BASIC : Locales.ALL).byOid.get(oid);
     }
 
     static @Nullable Collation named(String name) {

@@ -25,6 +25,10 @@ final class CallText {
         if (call.form() == Expr.Form.SQL_SYNTAX && SpecialFormText.write(out, call, procedure)) {
             return;
         }
+        if (isSystemUserKeyword(out, procedure)) {
+            out.add("SYSTEM_USER");
+            return;
+        }
         name(out, procedure).add("(");
         var notation = call.notation();
         if (notation == null) {
@@ -36,6 +40,14 @@ final class CallText {
             writtenArguments(out, call, notation, procedure.inputNames());
         }
         out.add(")");
+    }
+
+    /// Returns whether a call is shown as PostgreSQL 18's keyword. The word is not reserved here, so
+    /// a column or table of that name would take its place.
+    private static boolean isSystemUserKeyword(SqlWriter out, Procedure procedure) {
+        var word = "system_user";
+        return procedure.isNewer() && procedure.name().equals(word) && !out.style.isExact()
+                && out.catalog().hasShape18() && !out.isInScope(word);
     }
 
     private static SqlWriter name(SqlWriter out, Procedure procedure) {

@@ -91,7 +91,7 @@ final class ExpressionText {
         boolean isWrapped = !out.style.isPretty();
         out.add(isWrapped ? "(" : "");
         operand(out, collate.argument(), showsImplicit, collate);
-        out.add(" COLLATE " + out.names.objects().collation(collate.collation()));
+        out.collate(collate.collation());
         out.add(isWrapped ? ")" : "");
     }
 

@@ -236,7 +236,7 @@ final class FromText {
             int type = entry.types().get(first + i);
             out.add(" " + out.names.type(type, entry.typmods().get(first + i)));
             int collation = entry.collations().get(first + i);
-            out.add(collation == 0 ? "" : " COLLATE " + out.names.objects().collation(collation));
+            if (collation != 0) { out.collate(collation); }
         }
         out.add(")");
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
@@ -98,6 +99,10 @@ public final class ObjectNameText {
     public String collation(int oid) {
         var collations = CollationCatalog.of(catalog);
         var collation = collations.get(oid);
+        if (isForStorage && Collation.isNewer(oid)) {
+            // The bare name could come to mean a user's collation.
+            return schema(PG_CATALOG) + "." + quote(collation.name());
+        }
         return qualified(collation.namespace(), collation.name(), collations.isVisible(collation));
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
@@ -260,6 +261,25 @@ final class SqlWriter {
         level = outerLevel;
         indent = outerIndent;
         isPrefixing = outerPrefixing;
+    }
+
+    /// Returns whether a table or column of an enclosing query has this name.
+    boolean isInScope(String name) {
+        for (var at = level; at != null; at = at.parent) {
+            for (var entry : at.query.range) {
+                if (name.equals(entry.alias()) || entry.columns().contains(name)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    void collate(int collation) {
+        if (Collation.isNewer(collation)) {
+            requireNewerSql();
+        }
+        add(" COLLATE " + names.objects().collation(collation));
     }
 
     void expressions(List<Expr> list, boolean showsImplicit) {

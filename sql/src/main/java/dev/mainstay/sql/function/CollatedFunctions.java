@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
+import dev.mainstay.sql.type.IcuLocale;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,11 @@ public final class CollatedFunctions {
 
     private static final Predicate<Collator> ORDER = Predicate.not(Collator::isC);
     private static final Predicate<Collator> EQUALITY = Predicate.not(Collator::isDeterministic);
+    private static final Predicate<Collator> FOLDING =
+            collator -> collator.hasOwnCase() || collator.equals(Collator.SIMPLE_CASE);
+
+    /// A word for `initcap` under [Collator#FULL_CASE].
+    private static final Pattern WORD = Pattern.compile("[\\p{IsAlphabetic}\\p{Nd}]++");
 
     private static final Map<String, Rule> RULES = new HashMap<>();
 
@@ -214,7 +221,7 @@ public final class CollatedFunctions {
             CTYPE.add(name);
             add(
                     name,
-                    Collator::hasOwnCase,
+                    name.equals("casefold") ? FOLDING : Collator::hasOwnCase,
                     _ -> (Fn.One) (call, a) -> converted(call, name, StrictArguments.text(a)));
         }
         add(
@@ -239,6 +246,9 @@ public final class CollatedFunctions {
     }
 
     private static @Nullable Object converted(CallSite call, String function, String text) {
+        if (call.collator().equals(Collator.SIMPLE_CASE)) {
+            return IcuLocale.foldSimply(text);
+        }
         var icu = call.collator().icu(function + "() function");
         if (call.collator().kind() == Collator.Kind.LIBC) {
             return withDottedI(call, function.equals("casefold") ? "lower" : function, text);
@@ -247,7 +257,8 @@ public final class CollatedFunctions {
             case "upper" -> icu.upper(text);
             case "lower" -> icu.lower(text);
             case "casefold" -> icu.fold(text);
-            default -> icu.capitalize(text);
+            default -> call.collator().equals(Collator.FULL_CASE)
+ ? WORD.matcher(text).replaceAll(word -> icu.capitalizeWord(word.group())) : icu.capitalize(text);
         };
     }
 

@@ -65,7 +65,7 @@ public final class SettingHooks implements SessionSettings.Session {
             case "lc_collate" -> context.env.latestCatalog().currentDatabase().collate();
             case "lc_ctype" -> {
                 var catalog = context.env.latestCatalog();
-                yield catalog.currentDatabase().ctypeInUse(catalog);
+                yield catalog.currentDatabase().shownCtype(catalog);
             }
             case "archive_mode" -> onOff(!context.settings.get("ha.archive").isEmpty());
             case "max_connections" -> Integer.toString(context.node.limit());

@@ -28,6 +28,7 @@ final class CollationRows {
     private static void add(SystemScan request, Collation collation) {
         var catalog = request.catalog();
         boolean isLibc = collation.provider() == Collation.LIBC;
+        var locale = isLibc || collation.oid() == Collation.DEFAULT ? null : collation.locale();
         request.add(
                 new SystemRowBuilder(12)
                         .oid(collation.oid())
@@ -42,11 +43,8 @@ final class CollationRows {
                                 isLibc
                                         ? catalog.ctypeIn(catalog.databaseOid(), collation.ctype())
                                         : null)
-                        .value(collation.provider() == Collation.ICU ? collation.locale() : null)
+                        .value(locale)
                         .value(collation.version())
-                        .value(
-                                isLibc || collation.oid() == Collation.DEFAULT
-                                        ? null
-                                        : collation.locale()));
+                        .value(locale));
     }
 }

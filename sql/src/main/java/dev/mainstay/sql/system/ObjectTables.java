@@ -81,13 +81,15 @@ final class ObjectTables {
         for (var database : catalog.databases()) {
             boolean isUsable = allowsSeveral || database.oid() == BuiltInObjects.FIRST_DATABASE;
             var grants = catalog.grants(BuiltInObjects.CLASS_DATABASE, database.oid(), 0);
+            boolean isIcu = database.icuLocale() != null;
+            boolean isBuiltin = !isIcu && database.hasFullCase();
             request.add(
                     new SystemRowBuilder(16)
                             .oid(database.oid())
                             .text(database.name())
                             .oid(database.owner())
                             .int4(UTF8)
-                            .letter(database.icuLocale() == null ? Collation.LIBC : Collation.ICU)
+                            .letter(isIcu ? Collation.ICU : isBuiltin ? Collation.BUILTIN : Collation.LIBC)
                             .flag(database.isTemplate())
                             .flag(isUsable && database.allowsConnections())
                             .int4(database.connectionLimit())
@@ -95,8 +97,8 @@ final class ObjectTables {
                             .oid(1)
                             .oid(1663)
                             .text(database.collate())
-                            .text(database.ctypeInUse(catalog))
-                            .value(database.icuLocale())
+                            .text(database.shownCtype(catalog))
+                            .value(isBuiltin ? database.ctype() : database.icuLocale())
                             .value(database.collatorVersion())
                             .value(AclItems.of(grants, catalog)));
         }

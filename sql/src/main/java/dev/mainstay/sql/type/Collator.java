@@ -24,6 +24,14 @@ public record Collator(
     /// points stay equal to [#C].
     public static final Collator ASCII = new Collator(Kind.ASCII, "", true, "", List.of());
 
+    /// The rules for case of the builtin locale C.UTF-8, which differ from those of [#C] only in
+    /// `casefold`. Like [#ASCII], this collator is never that of an order.
+    public static final Collator SIMPLE_CASE = new Collator(Kind.SIMPLE_CASE, "und", true, "", List.of());
+
+    /// The rules for case of the builtin locale PG_UNICODE_FAST, by which one character may become
+    /// several. Like [#ASCII], this collator is never that of an order.
+    public static final Collator FULL_CASE = new Collator(Kind.FULL_CASE, "und", true, "", List.of());
+
     /// Stands for collations in conflict, and throws 42P22 when it is used.
     public static final Collator INDETERMINATE =
             new Collator(Kind.INDETERMINATE, "", false, "", List.of());
@@ -32,6 +40,8 @@ public record Collator(
     public enum Kind {
         C,
         ASCII,
+        SIMPLE_CASE,
+        FULL_CASE,
         /// ICU's order in place of the C library's, with case converted character by character.
         LIBC,
         ICU,
@@ -73,7 +83,7 @@ public record Collator(
     /// Returns the same rules in the version of this node's ICU.
     public Collator current() {
         return switch (kind) {
-            case C, ASCII, INDETERMINATE -> this;
+            case C, ASCII, SIMPLE_CASE, FULL_CASE, INDETERMINATE -> this;
             case LIBC, ICU -> of(kind, locale, isDeterministic);
             case ROW -> ofRow(fields.stream().map(Collator::current).toList());
         };
@@ -110,7 +120,7 @@ public record Collator(
 
     /// Returns whether upper and lower case may differ from those of [#C] and [#ASCII].
     public boolean hasOwnCase() {
-        return kind == Kind.ICU || kind == Kind.INDETERMINATE || hasDottedI();
+        return kind == Kind.ICU || kind == Kind.FULL_CASE || kind == Kind.INDETERMINATE || hasDottedI();
     }
 
     /// Returns whether `i` and `ı` are different letters, as in Turkish.

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
 import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.text.CaseMap;
 import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.Normalizer2;
 import com.ibm.icu.text.RawCollationKey;
@@ -108,9 +109,20 @@ public final class IcuLocale {
         return UCharacter.foldCase(text, !hasDotlessI);
     }
 
+    /// Folds each character into one character.
+    public static String foldSimply(String text) {
+        return Texts.mapped(text, c -> UCharacter.foldCase(c, true));
+    }
+
     public String capitalize(String text) {
         reserve(text);
         return UCharacter.toTitleCase(locale, text, null);
+    }
+
+    /// Gives the first character of a word its title case, and the others their lower case.
+    public String capitalizeWord(String word) {
+        reserve(word);
+        return CaseMap.toTitle().wholeString().noBreakAdjustment().apply(locale.toLocale(), null, word);
     }
 
     /// Checks that the heap has room for ICU's buffers, which pass no check while they grow.

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.database;
 
+import dev.mainstay.sql.catalog.BuiltinLocales;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.catalog.LibcLocales;
 import dev.mainstay.sql.catalog.PgDatabase;
@@ -73,9 +74,10 @@ public final class DatabaseOptions {
     public PgDatabase applyTo(PgDatabase database) {
         var builtin = builtinLocale();
         var collate =
-                builtin != null ? builtin : text("lc_collate", text("locale", database.collate()));
+                builtin == null ? text("lc_collate", text("locale", database.collate())) : builtin.equals("C") ? builtin : BuiltinLocales.UTF8;
         var ctype = builtin != null ? builtin : text("lc_ctype", text("locale", database.ctype()));
-        for (var locale : List.of(collate, ctype)) {
+        boolean isCtypeKnown = builtin != null || ctype.equals(database.ctype());
+        for (var locale : isCtypeKnown ? List.of(collate) : List.of(collate, ctype)) {
             if (!LibcLocales.exists(locale)) {
                 throw SqlErrors.wrongObjectType("invalid locale name: \"" + locale + "\"");
             }
@@ -106,7 +108,7 @@ public final class DatabaseOptions {
         if (locale.isEmpty()) {
             throw SqlErrors.invalidParameter("LOCALE or BUILTIN_LOCALE must be specified");
         }
-        return LibcLocales.ofBuiltinProvider(locale);
+        return BuiltinLocales.canonical(locale);
     }
 
     private @Nullable String icuLocale(@Nullable String inherited) {
@@ -167,6 +169,7 @@ public final class DatabaseOptions {
     /// Refuses other rules for case than those by which a template's objects were computed.
     static void checkCtype(String own, String ofTemplate) {
         if (LibcLocales.isAscii(own) != LibcLocales.isAscii(ofTemplate)
+                || own.equals(BuiltinLocales.UNICODE_FAST) != ofTemplate.equals(BuiltinLocales.UNICODE_FAST)
                 || LibcLocales.ctype(own).hasDottedI()
                         != LibcLocales.ctype(ofTemplate).hasDottedI()) {
             throw SqlErrors.invalidParameter(

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.type;
 
+import dev.mainstay.sql.catalog.BuiltinLocales;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.TypeName;
@@ -137,12 +138,12 @@ public final class CollationDdl {
         }
         var locale =
                 isBuiltin
-                        ? LibcLocales.ofBuiltinProvider(locale(options, "locale"))
+                        ? BuiltinLocales.canonical(locale(options, "locale"))
                         : locale(options, isIcu ? "locale" : "lc_collate");
-        var ctype = isIcu ? "" : isBuiltin ? locale : locale(options, "lc_ctype");
+        var ctype = isIcu || isBuiltin ? "" : locale(options, "lc_ctype");
         boolean isDeterministic = isTrue(options.get("deterministic"));
         if (!isIcu) {
-            checkLibc(List.of(locale, ctype), isDeterministic);
+            checkLibc(isBuiltin ? List.of() : List.of(locale, ctype), isDeterministic);
         }
         var version = options.get("version");
         var collation =
@@ -151,9 +152,9 @@ public final class CollationDdl {
                         0,
                         "",
                         0,
-                        isIcu ? Collation.ICU : Collation.LIBC,
+                        isIcu ? Collation.ICU : isBuiltin ? Collation.BUILTIN : Collation.LIBC,
                         isDeterministic,
-                        isIcu ? -1 : Collation.UTF8,
+                        isIcu || (isBuiltin && locale.equals("C")) ? -1 : Collation.UTF8,
                         locale,
                         ctype,
                         version == null ? null : text(version));

@@ -38,11 +38,8 @@ final class CollationFunctions {
                 .one(
                         "pg_collation_actual_version",
                         (call, a) -> {
-                            var collator =
-                                    CollationCatalog.of(call.env().catalog()).collator(oid(a));
-                            return collator.version().isEmpty() || oid(a) == Collation.DEFAULT
-                                    ? null
-                                    : collator.version();
+                            var collations = CollationCatalog.of(call.env().catalog());
+                            return oid(a) == Collation.DEFAULT ? null : collations.get(oid(a)).refreshed().version();
                         });
     }
 
