@@ -349,6 +349,26 @@ class SubscriptionSessionTest {
     }
 
     @Test
+    void aMirror_takesNulls_onlyIfTheConstraintIsNotValid() {
+        ask("create table u (n int, m int not null); alter table u add not null n not valid");
+        ask("alter subscription s set (mirror = true)");
+        var remote = withFullIdentity("n", "m");
+
+        copy(remote, "\\N\t1\n", "n", "m").commit(301);
+
+        assertThat(ask("select u::text from u")).isEqualTo("(,1)");
+        assertThat(client.ask(user, "update u set m = 2")).contains("! 23502");
+        assertFails(
+                "23502",
+                () ->
+                        startWorker()
+                                .change(
+                                        remote,
+                                        400,
+                                        table -> table.insert(new Object[] {"1", null})));
+    }
+
+    @Test
     void aMirror_computesGeneratedColumns_withTheDatabasesSearchPath_whetherTheyAreSentOrNot() {
         ask("create schema lib; create function lib.two() returns int immutable return 2");
         ask(

@@ -1,14 +1,12 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.Expression;
-import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
-import java.util.Map;
 
 /// Resolves the names of collations.
 public final class Collations {

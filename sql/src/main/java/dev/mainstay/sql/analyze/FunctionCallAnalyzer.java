@@ -60,12 +60,18 @@ final class FunctionCallAnalyzer {
             case Found.Conversion(int type) -> {
                 CallChecks.plain(call);
                 // `json(x)` has the value of a cast, but PostgreSQL 18 shows it as it was written.
-                var form = scope.analysis.catalog.hasShape18() && type == Oids.JSON ? SqlJsonAnalyzer.ofCall(scope, call, arguments) : null;
-                yield form != null ? form : scope.analysis.coercions.toType(
-                        arguments.getFirst(),
-                        type,
-                        -1,
-                        new CoercionMode(CoercionPath.Context.EXPLICIT, Form.CALL, location));
+                var form =
+                        scope.analysis.catalog.hasShape18() && type == Oids.JSON
+                                ? SqlJsonAnalyzer.ofCall(scope, call, arguments)
+                                : null;
+                yield form != null
+                        ? form
+                        : scope.analysis.coercions.toType(
+                                arguments.getFirst(),
+                                type,
+                                -1,
+                                new CoercionMode(
+                                        CoercionPath.Context.EXPLICIT, Form.CALL, location));
             }
             case Found.Ambiguous() ->
                     throw CallChecks.ambiguous(scope, call, arguments, names).at(location);

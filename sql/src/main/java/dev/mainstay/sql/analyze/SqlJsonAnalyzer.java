@@ -16,8 +16,8 @@ import dev.mainstay.sql.query.SqlJsonCalls;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Analyzes IS JSON and the constructors of SQL/JSON, and leaves the forms with a path to
@@ -77,7 +77,8 @@ final class SqlJsonAnalyzer {
             case OBJECT -> arguments.isEmpty();
             case ARRAY -> true;
             case ARRAYAGG, SCALAR, SERIALIZE -> arguments.size() == 1;
-            case PARSE -> arguments.size() == 1 && PARSED_TYPES.contains(arguments.getFirst().type());
+            case PARSE ->
+                    arguments.size() == 1 && PARSED_TYPES.contains(arguments.getFirst().type());
             default -> false;
         };
     }

@@ -204,7 +204,7 @@ public final class CatalogCodec {
                 .number(database.connectionLimit())
                 .text(database.collate())
                 .text(database.ctype())
-.uses(Feature.NEWER_COLLATIONS, database.hasFullCase())
+                .uses(Feature.NEWER_COLLATIONS, database.hasFullCase())
                 .since(Feature.COLLATIONS)
                 .optional(database.icuLocale())
                 .optional(database.collatorVersion());
@@ -270,7 +270,7 @@ public final class CatalogCodec {
                 .number(type.dimensions())
                 .number(type.collation())
                 .uses(Feature.COLLATIONS, Collation.isNew(type.collation()))
-.uses(Feature.NEWER_COLLATIONS, Collation.isNewer(type.collation()))
+                .uses(Feature.NEWER_COLLATIONS, Collation.isNewer(type.collation()))
                 .flag(type.isNotNull())
                 .optional(type.defaultText())
                 .list(type.checks(), CatalogCodec::check)

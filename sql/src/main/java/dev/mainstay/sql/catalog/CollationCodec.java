@@ -28,7 +28,7 @@ final class CollationCodec {
 
     static void write(CatalogFieldWriter to, Collation collation) {
         to.uses(Feature.COLLATIONS, true)
-.uses(Feature.NEWER_COLLATIONS, collation.provider() == Collation.BUILTIN)
+                .uses(Feature.NEWER_COLLATIONS, collation.provider() == Collation.BUILTIN)
                 .number(collation.oid())
                 .number(collation.namespace())
                 .text(collation.name())

@@ -133,7 +133,8 @@ public final class InheritanceTree {
 
     /// Returns the identity that a column has itself, or shares with an ancestor of its partition.
     public static IdentityKind identity(CatalogView catalog, Relation table, Column column) {
-        var parent = column.identity() == IdentityKind.NONE ? partitionedParent(catalog, table) : null;
+        var parent =
+                column.identity() == IdentityKind.NONE ? partitionedParent(catalog, table) : null;
         var above = parent == null || column.isDropped() ? null : parent.column(column.name());
         return parent == null || above == null || column.defaultText() != null
                 ? column.identity()

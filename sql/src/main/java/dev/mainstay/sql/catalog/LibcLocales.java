@@ -1,7 +1,5 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.error.SqlErrors;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Collator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

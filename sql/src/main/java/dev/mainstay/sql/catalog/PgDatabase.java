@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param connectionLimit the most sessions on each node; -1 for no limit
 /// @param collate the locale of the default collation, unless there is an `icuLocale`
-/// @param ctype LC_CTYPE as it was written, or [BuiltinLocales#UNICODE_FAST]; see [CatalogView#ctypeIn]
+/// @param ctype LC_CTYPE as it was written, or [BuiltinLocales#UNICODE_FAST]; see
+///   [CatalogView#ctypeIn]
 /// @param collatorVersion the collator's version when the database was created or refreshed
 @Copyable
 public record PgDatabase(
@@ -63,8 +64,8 @@ public record PgDatabase(
         return catalog.ctypeIn(oid, ctype);
     }
 
-    /// Returns whether the database has the builtin locale PG_UNICODE_FAST, which no locale of the C
-    /// library can stand for.
+    /// Returns whether the database has the builtin locale PG_UNICODE_FAST, which no locale of the
+    /// C library can stand for.
     public boolean hasFullCase() {
         return ctype.equals(BuiltinLocales.UNICODE_FAST);
     }

@@ -42,7 +42,9 @@ public final class PredefinedCollations {
                     row.letter("collprovider"),
                     Integer.parseInt(row.text("collencoding")),
                     Objects.requireNonNullElse(row.optional("collcollate"), ""),
-                    row.letter("collprovider") == Collation.BUILTIN ? BuiltinLocales.VERSION : null);
+                    row.letter("collprovider") == Collation.BUILTIN
+                            ? BuiltinLocales.VERSION
+                            : null);
         }
         return found;
     }
@@ -92,7 +94,8 @@ public final class PredefinedCollations {
     }
 
     static @Nullable Collation of(int oid) {
-        return (oid < FIRST_LOCALE_OID && oid != Collation.UNICODE ? BASIC : Locales.ALL).byOid.get(oid);
+        return (oid < FIRST_LOCALE_OID && oid != Collation.UNICODE ? BASIC : Locales.ALL)
+                .byOid.get(oid);
     }
 
     static @Nullable Collation named(String name) {

@@ -196,7 +196,7 @@ final class RelationCodec {
                 .optional(column.missing())
                 .number(column.collation())
                 .uses(Feature.COLLATIONS, Collation.isNew(column.collation()))
-.uses(Feature.NEWER_COLLATIONS, Collation.isNewer(column.collation()))
+                .uses(Feature.NEWER_COLLATIONS, Collation.isNewer(column.collation()))
                 .number(column.dimensions())
                 .texts(column.settings())
                 .since(Feature.VIRTUAL_COLUMNS)
@@ -296,7 +296,7 @@ final class RelationCodec {
                 .number(part.keyVersion())
                 .since(Feature.COLLATIONS)
                 .uses(Feature.COLLATIONS, Collation.isNew(part.collation()))
-.uses(Feature.NEWER_COLLATIONS, Collation.isNewer(part.collation()))
+                .uses(Feature.NEWER_COLLATIONS, Collation.isNewer(part.collation()))
                 .optional(
                         part.collator().equals(Collator.C) ? null : part.collator(),
                         CollationCodec::writeCollator);

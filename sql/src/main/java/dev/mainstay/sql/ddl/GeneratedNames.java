@@ -86,7 +86,8 @@ public final class GeneratedNames {
         boolean isTaken(String name);
     }
 
-    /// @param label the end of the name, before any number. If it is empty, there is always a number.
+    /// @param label the end of the name, before any number. If it is empty, there is always a
+    ///   number.
     private String firstFree(String first, @Nullable String second, String label, Taken taken) {
         var name = DefaultNames.join(first, second, label.isEmpty() ? "1" : label);
         for (int pass = 1; taken.isTaken(name); pass++) {

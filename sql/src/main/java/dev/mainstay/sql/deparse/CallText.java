@@ -42,12 +42,15 @@ final class CallText {
         out.add(")");
     }
 
-    /// Returns whether a call is shown as PostgreSQL 18's keyword. The word is not reserved here, so
-    /// a column or table of that name would take its place.
+    /// Returns whether a call is shown as PostgreSQL 18's keyword. The word is not reserved here,
+    /// so a column or table of that name would take its place.
     private static boolean isSystemUserKeyword(SqlWriter out, Procedure procedure) {
         var word = "system_user";
-        return procedure.isNewer() && procedure.name().equals(word) && !out.style.isExact()
-                && out.catalog().hasShape18() && !out.isInScope(word);
+        return procedure.isNewer()
+                && procedure.name().equals(word)
+                && !out.style.isExact()
+                && out.catalog().hasShape18()
+                && !out.isInScope(word);
     }
 
     private static SqlWriter name(SqlWriter out, Procedure procedure) {

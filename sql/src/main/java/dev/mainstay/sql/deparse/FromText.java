@@ -236,7 +236,9 @@ final class FromText {
             int type = entry.types().get(first + i);
             out.add(" " + out.names.type(type, entry.typmods().get(first + i)));
             int collation = entry.collations().get(first + i);
-            if (collation != 0) { out.collate(collation); }
+            if (collation != 0) {
+                out.collate(collation);
+            }
         }
         out.add(")");
     }

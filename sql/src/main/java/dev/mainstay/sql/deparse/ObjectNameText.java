@@ -1,7 +1,7 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Shape18;

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.CollatedCodec;
 import dev.mainstay.sql.type.Collator;
+import dev.mainstay.sql.type.IcuLocale;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
@@ -13,10 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
-import dev.mainstay.sql.type.IcuLocale;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Lists the built-in functions whose results depend on a collation, and implements them for
@@ -30,8 +30,6 @@ public final class CollatedFunctions {
 
     private static final Predicate<Collator> ORDER = Predicate.not(Collator::isC);
     private static final Predicate<Collator> EQUALITY = Predicate.not(Collator::isDeterministic);
-    private static final Predicate<Collator> FOLDING =
-            collator -> collator.hasOwnCase() || collator.equals(Collator.SIMPLE_CASE);
 
     /// A word for `initcap` under [Collator#FULL_CASE].
     private static final Pattern WORD = Pattern.compile("[\\p{IsAlphabetic}\\p{Nd}]++");
@@ -221,7 +219,9 @@ public final class CollatedFunctions {
             CTYPE.add(name);
             add(
                     name,
-                    name.equals("casefold") ? FOLDING : Collator::hasOwnCase,
+                    name.equals("casefold")
+                            ? CollatedFunctions::hasOwnFolding
+                            : Collator::hasOwnCase,
                     _ -> (Fn.One) (call, a) -> converted(call, name, StrictArguments.text(a)));
         }
         add(
@@ -245,6 +245,10 @@ public final class CollatedFunctions {
                                 });
     }
 
+    private static boolean hasOwnFolding(Collator collator) {
+        return collator.hasOwnCase() || collator.equals(Collator.SIMPLE_CASE);
+    }
+
     private static @Nullable Object converted(CallSite call, String function, String text) {
         if (call.collator().equals(Collator.SIMPLE_CASE)) {
             return IcuLocale.foldSimply(text);
@@ -257,8 +261,11 @@ public final class CollatedFunctions {
             case "upper" -> icu.upper(text);
             case "lower" -> icu.lower(text);
             case "casefold" -> icu.fold(text);
-            default -> call.collator().equals(Collator.FULL_CASE)
- ? WORD.matcher(text).replaceAll(word -> icu.capitalizeWord(word.group())) : icu.capitalize(text);
+            default ->
+                    call.collator().equals(Collator.FULL_CASE)
+                            ? WORD.matcher(text)
+                                    .replaceAll(word -> icu.capitalizeWord(word.group()))
+                            : icu.capitalize(text);
         };
     }
 

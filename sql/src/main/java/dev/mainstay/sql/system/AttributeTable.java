@@ -150,7 +150,10 @@ final class AttributeTable {
                 column.settings());
         var grants = catalog.grants(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
         var missing = column.isDropped() ? null : column.missing();
-        var identity = catalog.hasShape18() ? InheritanceTree.identity(catalog, relation, column) : column.identity();
+        var identity =
+                catalog.hasShape18()
+                        ? InheritanceTree.identity(catalog, relation, column)
+                        : column.identity();
         cells.flag(catalog.hasShape18() ? column.rejectsNull() : column.isNotNull())
                 .flag(showsDefault(relation, column))
                 .flag(missing != null)

@@ -89,7 +89,10 @@ final class ObjectTables {
                             .text(database.name())
                             .oid(database.owner())
                             .int4(UTF8)
-                            .letter(isIcu ? Collation.ICU : isBuiltin ? Collation.BUILTIN : Collation.LIBC)
+                            .letter(
+                                    isIcu
+                                            ? Collation.ICU
+                                            : isBuiltin ? Collation.BUILTIN : Collation.LIBC)
                             .flag(database.isTemplate())
                             .flag(isUsable && database.allowsConnections())
                             .int4(database.connectionLimit())

@@ -59,6 +59,9 @@ final class TableWriter {
     /// The NOT NULL tests of virtual columns, by attribute number.
     private final Map<Integer, Evaluator> virtualNotNull = new HashMap<>(0);
 
+    /// Whether the rows come from a publisher, whose old rows may break a NOT VALID constraint.
+    private final boolean isMirror;
+
     private final KeyBuilder sink = new KeyBuilder();
 
     private final TableCounts.Counts counts;
@@ -111,7 +114,8 @@ final class TableWriter {
                 virtualNotNull.put(column, Evaluators.compile(test, execution));
             }
         }
-        if (!execution.env().isMirrorSession()) {
+        isMirror = execution.env().isMirrorSession();
+        if (!isMirror) {
             addChecks(rules.checks(), execution);
         }
     }
@@ -204,7 +208,8 @@ final class TableWriter {
 
     void checkConstraints(@Nullable Object[] row) {
         for (var column : layout.table().columns()) {
-            if (column.rejectsNull() && !column.isDropped() && isNull(column, row)) {
+            boolean rejectsNull = isMirror ? column.isNotNull() : column.rejectsNull();
+            if (rejectsNull && !column.isDropped() && isNull(column, row)) {
                 throw violations.notNull(column, row);
             }
         }

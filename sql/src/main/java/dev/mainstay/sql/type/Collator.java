@@ -26,11 +26,13 @@ public record Collator(
 
     /// The rules for case of the builtin locale C.UTF-8, which differ from those of [#C] only in
     /// `casefold`. Like [#ASCII], this collator is never that of an order.
-    public static final Collator SIMPLE_CASE = new Collator(Kind.SIMPLE_CASE, "und", true, "", List.of());
+    public static final Collator SIMPLE_CASE =
+            new Collator(Kind.SIMPLE_CASE, "und", true, "", List.of());
 
     /// The rules for case of the builtin locale PG_UNICODE_FAST, by which one character may become
     /// several. Like [#ASCII], this collator is never that of an order.
-    public static final Collator FULL_CASE = new Collator(Kind.FULL_CASE, "und", true, "", List.of());
+    public static final Collator FULL_CASE =
+            new Collator(Kind.FULL_CASE, "und", true, "", List.of());
 
     /// Stands for collations in conflict, and throws 42P22 when it is used.
     public static final Collator INDETERMINATE =
@@ -120,7 +122,10 @@ public record Collator(
 
     /// Returns whether upper and lower case may differ from those of [#C] and [#ASCII].
     public boolean hasOwnCase() {
-        return kind == Kind.ICU || kind == Kind.FULL_CASE || kind == Kind.INDETERMINATE || hasDottedI();
+        return kind == Kind.ICU
+                || kind == Kind.FULL_CASE
+                || kind == Kind.INDETERMINATE
+                || hasDottedI();
     }
 
     /// Returns whether `i` and `ı` are different letters, as in Turkish.

@@ -122,7 +122,10 @@ public final class IcuLocale {
     /// Gives the first character of a word its title case, and the others their lower case.
     public String capitalizeWord(String word) {
         reserve(word);
-        return CaseMap.toTitle().wholeString().noBreakAdjustment().apply(locale.toLocale(), null, word);
+        return CaseMap.toTitle()
+                .wholeString()
+                .noBreakAdjustment()
+                .apply(locale.toLocale(), null, word);
     }
 
     /// Checks that the heap has room for ICU's buffers, which pass no check while they grow.

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl.database;
 
-import dev.mainstay.sql.catalog.BuiltinLocales;
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.catalog.BuiltinLocales;
 import dev.mainstay.sql.catalog.LibcLocales;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.error.ObjectErrors;
@@ -74,7 +74,9 @@ public final class DatabaseOptions {
     public PgDatabase applyTo(PgDatabase database) {
         var builtin = builtinLocale();
         var collate =
-                builtin == null ? text("lc_collate", text("locale", database.collate())) : builtin.equals("C") ? builtin : BuiltinLocales.UTF8;
+                builtin == null
+                        ? text("lc_collate", text("locale", database.collate()))
+                        : builtin.equals("C") ? builtin : BuiltinLocales.UTF8;
         var ctype = builtin != null ? builtin : text("lc_ctype", text("locale", database.ctype()));
         boolean isCtypeKnown = builtin != null || ctype.equals(database.ctype());
         for (var locale : isCtypeKnown ? List.of(collate) : List.of(collate, ctype)) {
@@ -169,7 +171,8 @@ public final class DatabaseOptions {
     /// Refuses other rules for case than those by which a template's objects were computed.
     static void checkCtype(String own, String ofTemplate) {
         if (LibcLocales.isAscii(own) != LibcLocales.isAscii(ofTemplate)
-                || own.equals(BuiltinLocales.UNICODE_FAST) != ofTemplate.equals(BuiltinLocales.UNICODE_FAST)
+                || own.equals(BuiltinLocales.UNICODE_FAST)
+                        != ofTemplate.equals(BuiltinLocales.UNICODE_FAST)
                 || LibcLocales.ctype(own).hasDottedI()
                         != LibcLocales.ctype(ofTemplate).hasDottedI()) {
             throw SqlErrors.invalidParameter(

@@ -224,8 +224,7 @@ final class LikeClause {
         }
         var constraint = source.constraintOf(index);
         int oid = ddl.newOid();
-        var names =
-                GeneratedNames.columns(IndexColumns.names(source, index));
+        var names = GeneratedNames.columns(IndexColumns.names(source, index));
         var label = index.constraintLabel(constraint != null);
         var name =
                 naming.relation(

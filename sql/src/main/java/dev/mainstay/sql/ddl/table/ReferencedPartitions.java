@@ -33,7 +33,8 @@ final class ReferencedPartitions {
     }
 
     /// @param stem the name of the key at which the statement began
-    private void addKeysBelow(RelationDraft table, Constraint key, String stem, GeneratedNames naming) {
+    private void addKeysBelow(
+            RelationDraft table, Constraint key, String stem, GeneratedNames naming) {
         var referenced = ddl.view().relation(requireNonNull(key.foreign()).table());
         if (referenced != null && referenced.isPartitioned()) {
             ddl.view()
@@ -43,18 +44,19 @@ final class ReferencedPartitions {
     }
 
     private void addKey(
-            RelationDraft table, Constraint key, Relation partition, String stem, GeneratedNames naming) {
+            RelationDraft table,
+            Constraint key,
+            Relation partition,
+            String stem,
+            GeneratedNames naming) {
         Interrupts.check();
         var f = requireNonNull(key.foreign());
         var referenced = ddl.current(f.table());
         ddl.lock(partition, TableLockMode.SHARE_ROW_EXCLUSIVE);
         var columns =
-key.columns().stream().map(column -> table.columns.get(column - 1).name()).toList();
+                key.columns().stream().map(column -> table.columns.get(column - 1).name()).toList();
         var copy =
-                Constraint.of(
-                                ddl.newOid(),
-                                naming.foreignKeyPart(table, stem, columns),
-                                key.kind())
+                Constraint.of(ddl.newOid(), naming.foreignKeyPart(table, stem, columns), key.kind())
                         .withColumns(key.columns())
                         .withIndex(InheritanceTree.childPart(partition, key.index()));
         if (copy.index() == 0) {

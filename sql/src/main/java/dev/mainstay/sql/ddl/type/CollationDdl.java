@@ -1,9 +1,9 @@
 package dev.mainstay.sql.ddl.type;
 
-import dev.mainstay.sql.catalog.BuiltinLocales;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.BuiltinLocales;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.CollationCatalog;
 import dev.mainstay.sql.catalog.LibcLocales;

@@ -39,7 +39,9 @@ final class CollationFunctions {
                         "pg_collation_actual_version",
                         (call, a) -> {
                             var collations = CollationCatalog.of(call.env().catalog());
-                            return oid(a) == Collation.DEFAULT ? null : collations.get(oid(a)).refreshed().version();
+                            return oid(a) == Collation.DEFAULT
+                                    ? null
+                                    : collations.get(oid(a)).refreshed().version();
                         });
     }
 
