@@ -4,12 +4,14 @@
   <conversionRule conversionWord="trace" class="dev.mainstay.server.telemetry.ShortTraces"/>
   <appender name="text" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="dev.mainstay.server.telemetry.RatisNoise"/>
+    <filter class="dev.mainstay.server.telemetry.JournalRotation"/>
     <encoder>
       <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0} [%thread] %replace(%msg){'[\r\n]+', ' | '}%n%trace{full}</pattern>
     </encoder>
   </appender>
   <appender name="json" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="dev.mainstay.server.telemetry.RatisNoise"/>
+    <filter class="dev.mainstay.server.telemetry.JournalRotation"/>
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withFormattedMessage>true</withFormattedMessage>
     </encoder>

@@ -74,7 +74,7 @@ finish_start() {
 report_refusal() {
   local value
   value=$(sql --no-align --tuples-only --command "SHOW $1" 2>/dev/null) || true
-  [ "$value" = "$2" ] || say "warning: -c $1 is not applied${value:+, and stays $value}: $3"
+  [ "$value" = "$2" ] && [[ $3 != *'has no effect'* ]] || say "warning: -c $1 is not applied${value:+, and stays $value}: $3"
 }
 
 set_parameter() {

@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.MeasuredTriggers;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.execute.parallel.ParallelPlanner;
@@ -65,7 +66,7 @@ final class ExplainRun {
                         null,
                         // Whether a step runs in parallel may depend on the parameters.
                         step -> options.isGeneric() ? null : ParallelPlanner.plan(step, execution),
-                        new Explain.Summary(settings(), planning, List.of(), null, 0));
+                        new Explain.Summary(settings(options, work), planning, List.of(), null, 0));
             }
         }
         start = System.nanoTime();
@@ -80,22 +81,14 @@ final class ExplainRun {
                 }
             }
             double running = millisSince(start);
-            var times = new ArrayList<Explain.TriggerTime>();
-            triggers.measured()
-                    .forEach((name, actual) ->
-                            times.add(
-                                    new Explain.TriggerTime(
-                                            name.trigger(),
-                                            name.table(),
-                                            actual.totalNanos / StepMeasurements.MILLI,
-                                            actual.loops)));
+            var times = times(triggers);
             return Explain.lines(
                     plan,
                     work.env().catalog(),
                     options,
                     step -> StepMeasurements.of(execution.statistics(step)),
                     step -> Objects.requireNonNull(execution.statistics(step)).gather,
-                    new Explain.Summary(settings(), planning, times, sent, running));
+                    new Explain.Summary(settings(options, work), planning, times, sent, running));
         }
     }
 
@@ -134,7 +127,20 @@ final class ExplainRun {
         return (System.nanoTime() - nanos) / StepMeasurements.MILLI;
     }
 
-    private Map<String, String> settings() {
+    static List<Explain.TriggerTime> times(MeasuredTriggers triggers) {
+        var times = new ArrayList<Explain.TriggerTime>();
+        triggers.measured()
+                .forEach((name, actual) ->
+                        times.add(
+                                new Explain.TriggerTime(
+                                        name.trigger(),
+                                        name.table(),
+                                        actual.totalNanos / StepMeasurements.MILLI,
+                                        actual.loops)));
+        return times;
+    }
+
+    static Map<String, String> settings(ExplainOptions options, StatementContext work) {
         var changed = new TreeMap<String, String>();
         var backend = work.env().session().backend();
         for (var setting : options.hasSettings() ? backend.settings() : List.<Setting>of()) {

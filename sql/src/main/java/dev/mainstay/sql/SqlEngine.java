@@ -305,7 +305,11 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Rows run(Prepared prepared, @Nullable Object[] given, StatementContext work) {
+    public Rows run(
+            Prepared prepared,
+            @Nullable Object[] given,
+            StatementContext work,
+            @Nullable PlanListener listener) {
         var planned = (PlannedStatement) prepared;
         @Nullable Object[] arguments = planned.arguments(given);
         var plan = planner.planToRun(planned, arguments, work);
@@ -318,7 +322,9 @@ public final class SqlEngine implements Engine {
                     plan.root() instanceof Plan.Modify update
                                     && update.table().namespace() == BuiltInObjects.PG_CATALOG
                             ? new CatalogUpdateRows(plan, update, execution, ddl(work))
-                            : Executor.open(plan, execution);
+                            : listener == null
+                                    ? Executor.open(plan, execution)
+                                    : new AutoExplainedRows(plan, execution, work, listener);
             return new ExecutionRows(rows, execution);
         } catch (RuntimeException e) {
             execution.close();

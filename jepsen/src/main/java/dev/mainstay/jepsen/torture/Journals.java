@@ -31,6 +31,9 @@ final class Journals {
     // Matches the start of a message. A line without a timestamp continues the previous message.
     private static final Pattern BEGIN = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT");
 
+    // Matches a line about a client's statement, which says nothing about the node.
+    private static final Pattern OF_CLIENT = Pattern.compile("^\\S+ INFO +(?:sql|slow) ");
+
     private static final Pattern LAST_WORD = Pattern.compile("^\\S+ FATAL ");
 
     private final List<Pattern> allowed;
@@ -72,6 +75,9 @@ final class Journals {
             var before = new ArrayDeque<String>();
             var message = new StringBuilder();
             for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (OF_CLIENT.matcher(line).find()) {
+                    continue;
+                }
                 if (BEGIN.matcher(line).find()) {
                     judge(node, before, message.toString(), found);
                     remember(message.toString(), before);

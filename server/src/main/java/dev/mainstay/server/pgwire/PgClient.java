@@ -174,10 +174,11 @@ final class PgClient implements SessionClient {
     }
 
     @Override
-    public void logSlow(long micros, String step, String text) {
-        if (login != null) {
-            SlowStatementLog.write(login, micros, step, text);
+    public void sendNotice(Notice notice) {
+        if (session != null) {
+            session.context().log.notice(notice);
         }
+        sendLogged(notice);
     }
 
     @Override
@@ -201,7 +202,7 @@ final class PgClient implements SessionClient {
     }
 
     @Override
-    public void sendNotice(Notice notice) {
+    public void sendLogged(Notice notice) {
         if (session == null || !isWanted(notice, session.settings())) {
             return;
         }

@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.SessionStartup;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.support.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
@@ -74,6 +75,9 @@ final class PgConnection implements Runnable {
     /// Whether the port was asked for a session.
     private boolean hasLoggedIn;
 
+    /// What the client has asked for, until it has a session.
+    private StartupPackets.@Nullable Open requested;
+
     /// Volatile: written by the connection's thread after authentication, read by the timer.
     private volatile @Nullable MessageLoop loop;
 
@@ -135,7 +139,7 @@ final class PgConnection implements Runnable {
 
     private void converse(Work work) throws IOException {
         try (Closeable _ = this::endSessionUnlessParked) {
-            if (work.run()) {
+            if (runLogged(work)) {
                 park();
                 return;
             }
@@ -144,6 +148,21 @@ final class PgConnection implements Runnable {
             out.flush();
         }
         encryption.end();
+    }
+
+    /// Runs the work, and logs an error that ends the connection while the session still exists.
+    private boolean runLogged(Work work) throws IOException {
+        try {
+            return work.run();
+        } catch (SqlException e) {
+            var session = client.session();
+            if (session == null) {
+                RefusedLoginLog.write(sessions, socket, requested, e);
+            } else {
+                session.context().log.error(LogLevel.FATAL, e);
+            }
+            throw e;
+        }
     }
 
     private void endSessionUnlessParked() {
@@ -204,6 +223,7 @@ final class PgConnection implements Runnable {
     }
 
     private MessageLoop open(StartupPackets.Open startup) throws IOException {
+        requested = startup;
         var address = socket.getInetAddress();
         if (!encryption.isOn() && port.wantsTls(address)) {
             throw new SqlException(
@@ -243,11 +263,13 @@ final class PgConnection implements Runnable {
         hasLoggedIn = true;
         var session = port.openSession(this, login, client, startup.isReplication());
         client.open(session, login);
+        requested = null;
         if (startup.isReplication()) {
             new SessionStartup(session).beginReplication(role);
             client.allowStreams(new ReplicationStream(in, out, incoming, waiting, this::close));
         }
         new SessionStartup(session).begin(role, startup.parameters());
+        session.context().log.connected();
         var key = CancelKey.random(startup.takesLongKey() && sessions.allowsLongCancelKeys());
         port.remember(session.processId(), key);
         client.reportSettings(session);
@@ -293,6 +315,7 @@ final class PgConnection implements Runnable {
             checked = now;
             return;
         }
+        session.context().log.lockWaits.poll();
         if (isEnding && waiting.nanos() > ENDING_NANOS) {
             close();
         }

@@ -83,6 +83,7 @@ public final class PgPort implements AutoCloseable {
 
     private final Executor threads;
     private final ThrottledWarnings warnings = new ThrottledWarnings();
+    private final ClientJournal journal = new ClientJournal(System.nanoTime());
     private final Map<Integer, CancelKey> cancelKeys = new ConcurrentHashMap<>();
     private final PendingConnections pending = new PendingConnections(PENDING_MAX, PENDING_GRACE);
 
@@ -169,6 +170,7 @@ public final class PgPort implements AutoCloseable {
                         remoteCancel,
                         auth,
                         work -> SqlThreads.execute("sql-session", work));
+        sessions.log.sendTo(opened.journal::write);
         Thread.ofPlatform().name("sql-accept").daemon().start(opened::accept);
         return opened;
     }
@@ -388,6 +390,7 @@ public final class PgPort implements AutoCloseable {
     ///
     /// @param now by [System#nanoTime]
     public void checkClients(long now) {
+        journal.reportOmitted(now);
         // Many connections are checked less often, so that their number does not raise the cost.
         if (++skippedChecks <= Math.min(attached.size() / CHECKED_PER_CALL, SKIPPED_CHECKS_MAX)) {
             return;

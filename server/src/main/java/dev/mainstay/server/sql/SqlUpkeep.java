@@ -274,7 +274,8 @@ final class SqlUpkeep implements AutoCloseable {
         }
     }
 
-    /// Returns what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
+    /// Returns what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set, without the values
+    /// that are refused.
     private Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
         var catalog = sessions.currentCatalog();
@@ -292,7 +293,13 @@ final class SqlUpkeep implements AutoCloseable {
                                                     .name()
                                             + ": ";
                         };
-                known.values().forEach((name, value) -> settings.put(whose + name, value));
+                known.values()
+                        .forEach((name, value) -> {
+                            if (!SettingRules.isRefused(
+                                    name.replaceFirst(RoleSettings.ON_MEMBER + ".*", ""), value)) {
+                                settings.put(whose + name, value);
+                            }
+                        });
             }
         }
         return settings;

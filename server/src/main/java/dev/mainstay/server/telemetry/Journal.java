@@ -1,5 +1,7 @@
 package dev.mainstay.server.telemetry;
 
+import ch.qos.logback.classic.AsyncAppender;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import com.typesafe.config.ConfigUtil;
 import java.io.FileDescriptor;
@@ -27,6 +29,8 @@ public final class Journal {
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final long QUEUED_CHARS = 4 << 20;
+
     private Journal() {}
 
     /// Routes `java.util.logging`, which gRPC uses, to the journal. Called once at startup.
@@ -35,6 +39,19 @@ public final class Journal {
         var root = java.util.logging.Logger.getLogger("");
         root.setLevel(Level.INFO);
         root.addHandler(new Forward());
+    }
+
+    /// Returns whether the queue takes lines that a client has caused. Half of the queue is kept
+    /// for the node's own lines. The longer the lines, the emptier the queue must be, which bounds
+    /// its memory while the disk hangs.
+    public static boolean hasRoomFor(int lines, long chars) {
+        if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root
+                && root.getAppender("journal") instanceof AsyncAppender queue) {
+            long waiting = queue.getNumberOfElementsInQueue();
+            return waiting + lines <= queue.getQueueSize() / 2
+                    && waiting * (chars / lines) <= QUEUED_CHARS;
+        }
+        return true;
     }
 
     /// Flushes the journal and ends the process, as the last step of a requested shutdown. The exit

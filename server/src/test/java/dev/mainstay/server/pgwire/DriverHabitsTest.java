@@ -84,9 +84,9 @@ class DriverHabitsTest {
             assertThat(statement.getWarnings().getMessage()).contains("stays \"on\"");
             assertThat(column(connection, "show standard_conforming_strings"))
                     .containsExactly("on");
-            statement.execute("alter system set log_statement = ddl");
-            assertThat(statement.getWarnings().getMessage()).contains("stays \"none\"");
-            statement.execute("alter system reset log_statement");
+            statement.execute("alter system set log_parser_stats = on");
+            assertThat(statement.getWarnings().getMessage()).contains("stays \"off\"");
+            statement.execute("alter system reset log_parser_stats");
         }
     }
 

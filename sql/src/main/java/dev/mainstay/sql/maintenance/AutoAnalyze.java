@@ -12,8 +12,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.parallel.WorkerEnv;
+import dev.mainstay.sql.log.LogEntry;
+import dev.mainstay.sql.log.LogPrefix;
+import dev.mainstay.sql.log.LogRecord;
 import dev.mainstay.sql.memory.Containment;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.setting.LogSettings;
 import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.table.TableLayout;
@@ -22,6 +26,7 @@ import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.statemachine.Feature;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -102,7 +107,7 @@ public final class AutoAnalyze {
         visits.put(catalog.databaseOid(), new Visit(storages, tables.countedChanges(storages)));
         for (var table : analyzed) {
             contain(
-                    name(table, catalog),
+                    "table " + name(table, catalog),
                     () -> analyzeIfDue(table, catalog),
                     failures.andThen((_, _) -> visits.remove(catalog.databaseOid())));
         }
@@ -119,7 +124,7 @@ public final class AutoAnalyze {
 
     private static String name(Relation table, CatalogView catalog) {
         var schema = catalog.namespace(table.namespace());
-        return "table %s.%s.%s"
+        return "%s.%s.%s"
                 .formatted(
                         catalog.currentDatabase().name(),
                         schema == null ? "?" : schema.name(),
@@ -130,8 +135,28 @@ public final class AutoAnalyze {
         if (isDue(table, catalog)) {
             visits.remove(catalog.databaseOid());
             if (!transactions.store().isStandby() && isOn()) {
+                long began = System.nanoTime();
                 analyze(catalog.databaseOid(), table.oid());
+                log(table, catalog, (System.nanoTime() - began) / 1_000_000);
             }
+        }
+    }
+
+    private void log(Relation table, CatalogView catalog, long millis) {
+        double least = option(table, "log_autovacuum_min_duration");
+        if (least >= 0 && millis >= least) {
+            var message =
+                    String.format(
+                            Locale.ROOT,
+                            "automatic analyze of table \"%s\" system usage: elapsed: %.2f s",
+                            name(table, catalog),
+                            millis / 1e3);
+            sessions.log.write(
+                    LogSettings.ofSystem(catalogs.system()),
+                    LogPrefix.withoutSession(
+                            "autovacuum worker", "", catalog.currentDatabase().name(), null, 0),
+                    LogRecord.Kind.REQUESTED,
+                    LogEntry.of(message));
         }
     }
 

@@ -41,6 +41,9 @@ public interface Backend {
     /// Whether an open cursor, portal or FOR loop of this session reads the table or index.
     boolean hasCursorOn(int relation);
 
+    /// Returns whether the session seems to run a script of pg_dump or pg_dumpall.
+    boolean isRestoringDump();
+
     /// Whether the session is read-only because another node leads.
     boolean isStandby();
 

@@ -26,6 +26,7 @@ import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +112,19 @@ public interface Engine {
 
     /// Starts a planned statement. A statement without result columns returns an empty row for each
     /// row that it changed.
-    Rows run(Prepared prepared, @Nullable Object[] arguments, StatementContext work);
+    ///
+    /// @param listener null unless `auto_explain` wants the plan
+    Rows run(
+            Prepared prepared,
+            @Nullable Object[] arguments,
+            StatementContext work,
+            @Nullable PlanListener listener);
+
+    /// Hears of a statement that has ended without an error.
+    interface PlanListener {
+        /// @param plan formats the plan below the given properties, such as `Query Text`
+        void ended(long nanos, Function<Map<String, String>, String> plan);
+    }
 
     /// Inserts rows into a table for COPY FROM, and returns their count.
     ///

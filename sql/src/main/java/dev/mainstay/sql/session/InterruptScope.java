@@ -44,6 +44,7 @@ public final class InterruptScope implements HeapUser.Owner {
                         () -> context.settings.limits().tempFileKilobytes(),
                         context.counters.tempFiles,
                         context.counters.tempBytes);
+        files.onClose(context.log::tempFile);
         this.heap = NodeHeap.OF_PROCESS.register(this);
     }
 

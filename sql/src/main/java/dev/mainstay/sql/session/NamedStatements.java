@@ -7,6 +7,7 @@ import dev.mainstay.sql.setting.SessionSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A session's prepared statements. The protocol's Parse and SQL's PREPARE share one namespace. The
 /// unnamed statement has the empty name.
@@ -61,6 +62,12 @@ public final class NamedStatements {
                             : "prepared statement \"" + name + "\" does not exist");
         }
         return found;
+    }
+
+    /// Returns the source of a prepared statement, or null if none has this name.
+    @Nullable StatementSource source(String name) {
+        var found = byName.get(name);
+        return found == null ? null : found.compiled.source();
     }
 
     public void remove(String name) {

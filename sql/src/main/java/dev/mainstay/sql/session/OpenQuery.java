@@ -48,7 +48,8 @@ public final class OpenQuery implements Rows {
     public static OpenQuery start(
             SessionContext context, CompiledStatement compiled, @Nullable Object[] arguments) {
         var plan = Objects.requireNonNull(compiled.prepared());
-        var rows = context.engine().run(plan, arguments, context.work());
+        var listener = context.log.plans.listener(compiled.source().text(), plan, arguments);
+        var rows = context.engine().run(plan, arguments, context.work(), listener);
         // A cursor or a function may stop at any row.
         rows.expect(0);
         var query = new OpenQuery(context, plan, !plan.isReadOnly() && !compiled.isQuery(), rows);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.expression.CurrentTypes;
 import dev.mainstay.sql.txn.RowMoves;
+import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -59,6 +60,12 @@ public final class Portal {
 
     long sentRows;
     boolean isCounted;
+
+    /// For the log: the name of the bound statement, and the types of the arguments if a setting
+    /// asks for their values.
+    String statementName = "";
+
+    List<PgType> argumentTypes = List.of();
 
     public Portal(
             String name,

@@ -151,6 +151,8 @@ final class PortalRunner {
         checkFormats(compiled, formats);
         var values = read(context, compiled, arguments);
         var portal = newPortal(name, compiled, values, formats, Portal.Options.NONE);
+        portal.statementName = statement;
+        context.log.statements.bound(portal);
         context.portals.add(portal);
         if (compiled.isQuery()) {
             // As in PostgreSQL, a query keeps the snapshot of its Bind.
@@ -158,6 +160,11 @@ final class PortalRunner {
         }
         justBound = portal;
         boundAt = context.statement();
+    }
+
+    /// Returns the portal of the last Bind, until it is executed.
+    @Nullable Portal justBound() {
+        return justBound;
     }
 
     /// Proves the snapshot of the Parse before a Bind. Returns whether the Bind may go on with it.

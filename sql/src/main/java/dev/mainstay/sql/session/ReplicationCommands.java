@@ -46,6 +46,7 @@ public final class ReplicationCommands {
         if (command == null) {
             return false;
         }
+        context.log.statements.replicationCommand(text);
         context.block.checkNotFailed(null);
         // As in PostgreSQL, statement_timeout does not apply.
         context.cancellation.begin();

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.setting.LogLevel;
 import dev.mainstay.sql.setting.SessionSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,14 @@ public final class Session implements AutoCloseable {
     private final SessionContext context;
     private final PortalRunner portals;
     private final DumpGuard dumpGuard;
+    private final StatementLog log;
     public final SessionActivity activity;
 
     Session(SessionContext context) {
         this.context = context;
         this.portals = new PortalRunner(context);
         this.dumpGuard = new DumpGuard(context);
+        this.log = context.log.statements;
         this.activity = new SessionActivity(context);
     }
 
@@ -64,7 +67,7 @@ public final class Session implements AutoCloseable {
     public void query(String text) {
         try {
             context.interrupts.run(() -> run(text));
-            activity.logIfSlow("statement");
+            log.finish("statement", null, null, activity.messageMicros());
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -83,12 +86,14 @@ public final class Session implements AutoCloseable {
         var sources =
                 context.interrupts.timed(
                         () -> context.engine().parse(text, context.client::sendNotice));
+        log.query(text, sources);
         if (sources.isEmpty()) {
             context.client.completeEmpty();
         }
         context.isInMultiStatementQuery = sources.size() > 1;
         context.isInImplicitBlock = context.isInMultiStatementQuery;
         for (int i = 0; i < sources.size(); i++) {
+            context.log.source = sources.get(i);
             portals.runSimple(sources.get(i), i == sources.size() - 1);
         }
     }
@@ -99,7 +104,7 @@ public final class Session implements AutoCloseable {
     public void parse(String name, String text, List<Integer> types) {
         try {
             context.interrupts.runTimed(() -> prepare(name, text, types));
-            activity.logIfSlow("parse");
+            log.finish("parse", name, null, activity.messageMicros());
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -125,6 +130,7 @@ public final class Session implements AutoCloseable {
             return;
         }
         var source = name.isEmpty() ? sources.getFirst().unnamed() : sources.getFirst();
+        context.log.source = source;
         context.block.checkNotFailed(source.statement());
         context.block.start(context.env.statementMicros());
         context.statements.add(name, context.compiler.compile(source, types), false);
@@ -155,12 +161,13 @@ public final class Session implements AutoCloseable {
             short[] formats,
             boolean runsNext) {
         activity.run(null);
+        context.queryText = null;
         var named = context.statements.get(statement);
         // The check of an argument's domain may call current_query().
         context.queryText = named.compiled.isEmpty() ? null : named.compiled.source().text();
         context.interrupts.runTimed(
                 () -> portals.bind(portal, named, statement, arguments, formats, runsNext));
-        activity.logIfSlow("bind");
+        log.finish("bind", null, portals.justBound(), activity.messageMicros());
     }
 
     public StatementDescription describeStatement(String name) {
@@ -191,8 +198,14 @@ public final class Session implements AutoCloseable {
         }
         activity.run(portal.compiled.source().text());
         context.lostCommits.report();
-        context.interrupts.run(() -> portals.execute(portal, max));
-        activity.logIfSlow("execute");
+        var step = portal.hasRun() ? "execute fetch from" : "execute";
+        log.execute(portal, step);
+        try {
+            context.interrupts.run(() -> portals.execute(portal, max));
+        } catch (SqlException e) {
+            throw log.withParameters(e, portal);
+        }
+        log.finish(step, null, portal, activity.messageMicros());
     }
 
     /// Handles FunctionCall.
@@ -219,7 +232,7 @@ public final class Session implements AutoCloseable {
         long began = isWriting ? SessionClock.micros() : 0;
         context.interrupts.run(portals::sync);
         if (isWriting) {
-            activity.logIfSlow("commit", began);
+            log.finish("commit", null, null, began);
         }
     }
 
@@ -227,6 +240,7 @@ public final class Session implements AutoCloseable {
     /// the error to send to the client.
     public SqlException fail(SqlException error) {
         var explained = context.verifyError(context.interrupts.explain(error));
+        context.log.error(LogLevel.ERROR, explained);
         context.counters.failed(explained);
         context.statistics.countError(explained.state());
         portals.forgetAttempt();
@@ -307,6 +321,7 @@ public final class Session implements AutoCloseable {
         context.admission.leave();
         // Every step runs even if an earlier one fails. They run from last to first.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
+                AutoCloseable _ = context.log::disconnected;
                 AutoCloseable _ = context.interrupts::close;
                 AutoCloseable _ = () -> context.counters.closed(activity);
                 AutoCloseable _ = context.listening::close;

@@ -31,6 +31,7 @@ public final class SessionActivity {
     public void run(@Nullable String text) {
         long now = SessionClock.micros();
         context.env.beginMessage(now);
+        context.log.statements.beginMessage();
         if (text != null) {
             context.queryText = text;
             query = text.length() > SHOWN ? text.substring(0, SHOWN) : text;
@@ -45,26 +46,16 @@ public final class SessionActivity {
         }
     }
 
-    /// Reports the current message, which has succeeded, if it took `log_min_duration_statement`.
-    void logIfSlow(String step) {
-        logIfSlow(step, queryMicros);
-    }
-
-    void logIfSlow(String step, long beganMicros) {
-        long millis = context.settings.limits().slowStatementMillis();
-        var text = context.queryText;
-        if (millis >= 0 && text != null) {
-            long micros = Math.max(0, SessionClock.micros() - beganMicros);
-            if (micros >= millis * 1_000) {
-                context.client.logSlow(micros, step, text);
-            }
-        }
+    /// Returns when the current message has arrived.
+    long messageMicros() {
+        return queryMicros;
     }
 
     /// @param isStatement whether the work was a client's statement, and not a replication stream
     ///   or the node's own work
     void idle(boolean isStatement) {
         context.queryText = null;
+        context.log.source = null;
         if (isRunning) {
             long now = SessionClock.micros();
             activeMicros.addAndGet(now - stateMicros);

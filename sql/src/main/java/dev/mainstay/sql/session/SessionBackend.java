@@ -118,6 +118,11 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
+    public boolean isRestoringDump() {
+        return context.settings.hasDumpPreamble();
+    }
+
+    @Override
     public boolean hasCursorOn(int relation) {
         return context.queries.stream().anyMatch(query -> query.reads(relation));
     }

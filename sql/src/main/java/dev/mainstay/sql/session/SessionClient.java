@@ -32,10 +32,8 @@ public interface SessionClient {
     /// Reports a completed change for the audit log.
     default void audit(AuditedChange change) {}
 
-    /// Reports a statement that took at least `log_min_duration_statement`.
-    ///
-    /// @param step the message: statement, parse, bind, execute, or commit for a Sync
-    default void logSlow(long micros, String step, String text) {}
+    /// Sends a notice that the session has logged by itself. [#sendNotice] also logs its notice.
+    default void sendLogged(Notice notice) {}
 
     /// Returns whether the client is the worker of a subscription with `mirror = true`.
     default boolean isMirror() {

@@ -16,6 +16,7 @@ import dev.mainstay.sql.session.notify.NotificationQueue;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.owner.SessionLocks;
 import dev.mainstay.sql.txn.store.InternalCommits;
 import java.util.ArrayList;
@@ -79,6 +80,7 @@ public final class SessionContext {
     public final StatementAttempt attempt = new StatementAttempt();
     public final PostponedProof postponed = new PostponedProof(this);
     public final SessionAsOf asOf = new SessionAsOf(this);
+    public final SessionLog log = new SessionLog(this);
 
     /// Whether the current statement shares an implicit transaction with other statements.
     public boolean isInImplicitBlock;
@@ -349,6 +351,13 @@ public final class SessionContext {
         if (portals.expire(untilMicros)) {
             node.transactions().expireSnapshots(transaction());
         }
+    }
+
+    /// Returns the lock that the session waits for, or null. Any thread.
+    @Nullable LockStatus awaitedLock() {
+        var ofSession = sessionLocks.awaited();
+        var transaction = block.begun();
+        return ofSession != null || transaction == null ? ofSession : transaction.locks().awaited();
     }
 
     /// Returns the `locktype` of the lock that the session waits for, or null. Any thread.

@@ -11,6 +11,7 @@ import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -29,9 +30,11 @@ public final class SessionStartup {
     public void begin(Role role, Map<String, String> startupParameters) {
         var catalog = context.node.currentCatalog(context.databaseOid);
         checkAdmitted(catalog, role);
-        // A client reads the version once, so a later ALTER SYSTEM must not change it.
-        context.settings.setDefaultUnchecked(
-                ServerVersion.SETTING, context.settings.get(ServerVersion.SETTING));
+        // A client reads the version once, and a session's start and end are logged as a pair. So a
+        // later ALTER SYSTEM must not change these settings.
+        for (var name : List.of(ServerVersion.SETTING, "log_connections", "log_disconnections")) {
+            context.settings.setDefaultUnchecked(name, context.settings.get(name));
+        }
         applyStored(catalog, role);
         try {
             context.identity.checkRole(catalog, context.settings.get("role"));

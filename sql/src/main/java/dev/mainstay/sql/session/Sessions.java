@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.log.ServerLog;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.service.MemberRequest.AboutSessions;
 import dev.mainstay.sql.session.admission.AdmissionControl;
@@ -62,6 +63,8 @@ public final class Sessions implements Backends, AutoCloseable {
     private final NodeStatistics statistics = new NodeStatistics();
     private final LoadHistory load = new LoadHistory(statistics.meter(), SessionClock::micros);
     public final StatementTimes statements = new StatementTimes();
+
+    public final ServerLog log = new ServerLog();
 
     /// The status of this node's subscription workers, by process id.
     public final Map<Integer, SubscriptionStatus> subscriptions = new ConcurrentHashMap<>();

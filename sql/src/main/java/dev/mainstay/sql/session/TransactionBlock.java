@@ -85,6 +85,7 @@ public final class TransactionBlock {
     public void start(long nowMicros) {
         if (state == State.IDLE) {
             settings.begin();
+            context.log.statements.beginTransaction();
             modes.reset();
             startMicros = nowMicros;
             context.commits.async.beginTransaction();

@@ -27,6 +27,7 @@
 ///   [LoadedKeySignals], [OpenSnapshots].
 /// - What sessions record for monitoring: [SessionActivity], [StatementTimes], [DatabaseCounters],
 ///   [NodeStatistics], [SubscriptionStatus], [AuditedChange].
+/// - The journal: [SessionLog], [StatementLog], [PlanLog], [LockWaitLog], [ParameterTexts].
 ///
 /// `DESIGN.md` in this folder has the invariants, and the reasons for them.
 @NullMarked

@@ -74,6 +74,14 @@ public final class SessionSettings {
     private boolean reportsCommits;
     private @Nullable Formats formats;
     private @Nullable Limits limits;
+
+    /// The parsed logging settings, and the ALTER SYSTEM values that they were read with. They
+    /// outlive the changes of a session that has never set one of them.
+    private @Nullable LogSettings logs;
+
+    private Map<String, String> systemValuesOfLogs = Map.of();
+    private boolean hasSetLogs;
+
     private final Map<String, String> cached = new HashMap<>();
 
     public SessionSettings(Session session) {
@@ -111,9 +119,11 @@ public final class SessionSettings {
             return null;
         }
         var systemValue = session.systemValues().get(key);
-        return systemValue == null || SettingEffects.fixedValue(key) != null
-                ? setting.initial()
-                : SettingValueParser.read(setting, key, systemValue);
+        if (systemValue == null || SettingEffects.fixedValue(key) != null) {
+            return setting.initial();
+        }
+        var read = SettingValueParser.read(setting, key, systemValue);
+        return SettingEffects.supportedValue(key, read, _ -> {});
     }
 
     /// Returns whether the setting has a value that ends with the transaction.
@@ -213,6 +223,7 @@ public final class SessionSettings {
     }
 
     private void put(String key, String value, boolean isLocal) {
+        hasSetLogs |= key.startsWith("log_") || key.startsWith("auto_explain.");
         var changed = new HashMap<>(isLocal ? state.local() : state.session());
         changed.put(key, value);
         if (isLocal) {
@@ -237,6 +248,7 @@ public final class SessionSettings {
     private void changed() {
         formats = null;
         limits = null;
+        logs = hasSetLogs ? null : logs;
         cached.clear();
         changes++;
     }
@@ -271,7 +283,9 @@ public final class SessionSettings {
     /// Sets a session default that the client asked for, after checking that the user may set it.
     public void setDefault(String name, String value) {
         var setting = SettingList.find(name);
-        if (setting != null) {
+        if (setting != null && setting.context() == Setting.Context.SUPERUSER_BACKEND) {
+            SettingRules.checkSuperuser(name, session.isSuperuser());
+        } else if (setting != null) {
             checkContext(setting, name);
         }
         setDefaultUnchecked(name, value);
@@ -280,6 +294,7 @@ public final class SessionSettings {
     /// Sets a session default without a permission check, for values that an authorized user stored
     /// earlier.
     public void setDefaultUnchecked(String name, String value) {
+        logs = null;
         var setting = SettingList.find(name);
         if (setting == null) {
             SettingRules.checkCustom(name);
@@ -388,7 +403,6 @@ public final class SessionSettings {
             long commitTimeoutMillis,
             long idleSessionMillis,
             long idleInTransactionMillis,
-            long slowStatementMillis,
             long workMemoryBytes,
             long tempFileKilobytes,
             String planner,
@@ -407,7 +421,6 @@ public final class SessionSettings {
                             number("ha.commit_timeout"),
                             number("idle_session_timeout"),
                             number("idle_in_transaction_session_timeout"),
-                            number("log_min_duration_statement"),
                             number("work_mem") * KILOBYTE,
                             number("temp_file_limit"),
                             planner(),
@@ -416,6 +429,25 @@ public final class SessionSettings {
             limits = known;
         }
         return known;
+    }
+
+    public LogSettings logs() {
+        var system = session.systemValues();
+        if (logs == null || !system.equals(systemValuesOfLogs)) {
+            logs = new LogSettings(this::get);
+        }
+        systemValuesOfLogs = system;
+        return logs;
+    }
+
+    /// Returns whether the session has run the SETs with which the scripts of pg_dump or pg_dumpall
+    /// begin.
+    public boolean hasDumpPreamble() {
+        var own = state.session();
+        return own.containsKey("client_encoding")
+                && own.containsKey("standard_conforming_strings")
+                && (own.containsKey("xmloption")
+                        || own.containsKey("default_transaction_read_only"));
     }
 
     private String planner() {

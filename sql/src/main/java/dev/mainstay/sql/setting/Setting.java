@@ -66,8 +66,10 @@ public record Setting(
     public boolean isSetByAlterSystem() {
         return switch (context) {
             case USER, SUPERUSER -> true;
-            case SIGHUP -> SettingList.CLUSTER_WIDE.contains(name) || name.startsWith("ha.");
-            case INTERNAL, POSTMASTER, BACKEND, SUPERUSER_BACKEND -> false;
+            case SIGHUP, POSTMASTER, SUPERUSER_BACKEND ->
+                    SettingList.CLUSTER_WIDE.contains(name)
+                            || (context == Context.SIGHUP && name.startsWith("ha."));
+            case INTERNAL, BACKEND -> false;
         };
     }
 
@@ -89,6 +91,7 @@ public record Setting(
     boolean isList() {
         return isNameList()
                 || name.equals("DateStyle")
+                || name.equals("session_preload_libraries")
                 || name.startsWith("plpgsql.extra_")
                 || name.equals("restrict_nonsystem_relation_kind")
                 || name.equals("wal_consistency_checking");

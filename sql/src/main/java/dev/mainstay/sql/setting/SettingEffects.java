@@ -47,7 +47,20 @@ final class SettingEffects {
                     "ivfflat.probes",
                     "lo_compat_privileges",
                     "lock_timeout",
+                    "log_duration",
+                    "log_error_verbosity",
+                    "log_lock_waits",
+                    "log_min_duration_sample",
                     "log_min_duration_statement",
+                    "log_min_error_statement",
+                    "log_min_messages",
+                    "log_parameter_max_length",
+                    "log_parameter_max_length_on_error",
+                    "log_replication_commands",
+                    "log_statement",
+                    "log_statement_sample_rate",
+                    "log_temp_files",
+                    "log_transaction_sample_rate",
                     "logical_decoding_work_mem",
                     "maintenance_work_mem",
                     "max_parallel_maintenance_workers",
@@ -64,6 +77,7 @@ final class SettingEffects {
                     "plpgsql.variable_conflict",
                     "row_security",
                     "search_path",
+                    "session_preload_libraries",
                     "session_replication_role",
                     "statement_timeout",
                     "synchronous_commit",
@@ -85,22 +99,40 @@ final class SettingEffects {
             Map.ofEntries(
                     Map.entry("array_nulls", "on"),
                     Map.entry("backslash_quote", "safe_encoding"),
+                    Map.entry("backtrace_functions", ""),
+                    Map.entry("debug_pretty_print", "on"),
+                    Map.entry("debug_print_parse", "off"),
+                    Map.entry("debug_print_plan", "off"),
+                    Map.entry("debug_print_rewritten", "off"),
                     Map.entry("exit_on_error", "off"),
                     Map.entry("local_preload_libraries", ""),
-                    Map.entry("log_statement", "none"),
+                    Map.entry("log_executor_stats", "off"),
+                    Map.entry("log_lock_failures", "off"),
+                    Map.entry("log_parser_stats", "off"),
+                    Map.entry("log_planner_stats", "off"),
+                    Map.entry("log_statement_stats", "off"),
                     Map.entry("password_encryption", "scram-sha-256"),
                     Map.entry("plpgsql.extra_errors", "none"),
                     Map.entry("plpgsql.extra_warnings", "none"),
                     Map.entry("plpgsql.print_strict_params", "off"),
                     Map.entry("quote_all_identifiers", "off"),
                     Map.entry("scram_iterations", "4096"),
-                    Map.entry("session_preload_libraries", ""),
                     Map.entry("standard_conforming_strings", "on"),
                     Map.entry("tcp_user_timeout", "0"),
                     Map.entry("timezone_abbreviations", "Default"),
+                    Map.entry("trace_notify", "off"),
+                    Map.entry("trace_sort", "off"),
                     Map.entry("transform_null_equals", "off"));
 
+    private static final Set<String> PRELOADS =
+            Set.of("session_preload_libraries", "shared_preload_libraries");
+
     private SettingEffects() {}
+
+    /// Returns whether a setting takes only some of the values that PostgreSQL takes.
+    static boolean isRestricted(String name) {
+        return FIXED.containsKey(name) || PRELOADS.contains(name);
+    }
 
     /// Returns the only value that the setting can have, or null if it is not fixed.
     static @Nullable String fixedValue(String name) {
@@ -110,6 +142,9 @@ final class SettingEffects {
     /// Returns the value that the setting takes when it is given `value`, and warns if a fixed
     /// setting keeps another one.
     static String supportedValue(String name, String value, Consumer<String> warn) {
+        if (PRELOADS.contains(name)) {
+            return BuiltInLibraries.retain(value, warn);
+        }
         var fixed = FIXED.get(name);
         if (fixed != null && !fixed.equalsIgnoreCase(value.replace("\"", ""))) {
             warn.accept(
@@ -126,6 +161,8 @@ final class SettingEffects {
         }
         boolean isSettable =
                 context == Setting.Context.USER || context == Setting.Context.SUPERUSER;
-        return isSettable && !OBEYED.contains(name) && !name.startsWith("ha.") ? NO_EFFECT : null;
+        boolean isObeyed =
+                OBEYED.contains(name) || name.startsWith("ha.") || name.startsWith("auto_explain.");
+        return isSettable && !isObeyed ? NO_EFFECT : null;
     }
 }

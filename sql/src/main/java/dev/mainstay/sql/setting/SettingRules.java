@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.ValueLimit;
+import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -70,6 +71,31 @@ public final class SettingRules {
         }
     }
 
+    /// Returns whether a setting accepts every value and obeys none.
+    public static boolean hasNoEffect(String name) {
+        var setting = SettingList.find(name);
+        return setting != null && SettingEffects.NO_EFFECT.equals(setting.extra());
+    }
+
+    /// Returns whether a setting keeps another value when it is given this valid one.
+    public static boolean isRefused(String name, String value) {
+        var setting = SettingList.find(name);
+        if (setting == null || !SettingEffects.isRestricted(setting.name())) {
+            return false;
+        }
+        var warnings = new ArrayList<String>();
+        check(name, value, warnings::add);
+        return !warnings.isEmpty();
+    }
+
+    /// Returns whether a logging setting of the whole server cannot change, but has this value.
+    public static boolean isAlready(Setting setting, String value) {
+        return setting.name().startsWith("log")
+                && !setting.isSetByAlterSystem()
+                && setting.initial()
+                        .equals(SettingValueParser.read(setting, setting.name(), value));
+    }
+
     /// Throws if the user may not SET this setting.
     public static void checkSettable(String name, boolean isSuperuser) {
         var setting = SettingList.find(name);
@@ -87,12 +113,14 @@ public final class SettingRules {
             case SIGHUP -> throw fixed(parameter + "cannot be changed now");
             case BACKEND, SUPERUSER_BACKEND ->
                     throw fixed(parameter + "cannot be set after connection start");
-            case SUPERUSER -> {
-                if (!isSuperuser) {
-                    throw SqlErrors.denied("permission denied to set parameter \"" + name + "\"");
-                }
-            }
+            case SUPERUSER -> checkSuperuser(name, isSuperuser);
             case USER -> {}
+        }
+    }
+
+    static void checkSuperuser(String name, boolean isSuperuser) {
+        if (!isSuperuser) {
+            throw SqlErrors.denied("permission denied to set parameter \"" + name + "\"");
         }
     }
 

@@ -147,12 +147,12 @@ public final class TempFile implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        if (quota != null) {
+            quota.closed(this, number, size);
+        }
         refund(size);
         size = 0;
         forgetUnsynced();
-        if (quota != null) {
-            quota.closed(this);
-        }
         try {
             if (file != null) {
                 directory.open.remove(this);

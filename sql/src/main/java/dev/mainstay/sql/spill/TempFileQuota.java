@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class TempFileQuota {
 
+    /// Hears of each file that is closed, on any thread.
+    public interface Listener {
+        void closed(long number, long bytes);
+    }
+
     private static final ThreadLocal<@Nullable TempFileQuota> CURRENT = new ThreadLocal<>();
 
     final TempDirectory directory;
@@ -22,6 +27,7 @@ public final class TempFileQuota {
     private final AtomicLong used = new AtomicLong();
     private final LongAdder bytesRead = new LongAdder();
     private long bytesWritten;
+    private Listener listener = (_, _) -> {};
     private final Set<TempFile> open = ConcurrentHashMap.newKeySet();
 
     /// @param limitKilobytes supplies a negative number for no limit
@@ -35,6 +41,11 @@ public final class TempFileQuota {
         this.files = files;
         written = bytes;
         this.limitKilobytes = limitKilobytes;
+    }
+
+    /// Sets the listener. Called before the first file is created.
+    public void onClose(Listener closed) {
+        listener = closed;
     }
 
     /// Sets the quota of the files that this thread creates, and returns the former quota.
@@ -61,8 +72,10 @@ public final class TempFileQuota {
         files.increment();
     }
 
-    void closed(TempFile file) {
-        open.remove(file);
+    void closed(TempFile file, long number, long bytes) {
+        if (open.remove(file)) {
+            listener.closed(number, bytes);
+        }
     }
 
     synchronized void charge(long bytes) {

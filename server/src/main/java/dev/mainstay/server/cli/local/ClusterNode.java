@@ -15,7 +15,6 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// One node of a local cluster: its folder and, while it runs, its process.
 public final class ClusterNode {
 
-    private static final long JOURNAL_BYTES_MAX = 64L << 20;
     private static final int TAIL_BYTES = 16 << 10;
 
     /// The file that marks a node that `cluster add` has added as a replica.
@@ -102,10 +100,7 @@ public final class ClusterNode {
 
     void start() throws CommandFailure, IOException {
         var journal = folder.resolve("journal.log");
-        if (Files.exists(journal) && Files.size(journal) > JOURNAL_BYTES_MAX) {
-            Files.move(
-                    journal, folder.resolve("journal.log.1"), StandardCopyOption.REPLACE_EXISTING);
-        }
+
         var process =
                 Objects.requireNonNull(launch)
                         .run(memory, journal, "server", "--config", folder + "/node.conf");

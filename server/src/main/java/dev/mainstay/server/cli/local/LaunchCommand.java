@@ -2,6 +2,7 @@ package dev.mainstay.server.cli.local;
 
 import dev.mainstay.server.cli.terminal.CommandFailure;
 import dev.mainstay.server.config.MemoryPlan;
+import dev.mainstay.server.telemetry.JournalRotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,7 @@ public record LaunchCommand(List<String> java, List<String> words) {
     Process run(MemoryPlan memory, Path journal, String... arguments) throws IOException {
         var command = new ArrayList<>(java);
         command.addAll(memory.jvmOptions());
+        command.add("-D" + JournalRotation.FILE + "=" + journal.toAbsolutePath());
         command.addAll(words);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)

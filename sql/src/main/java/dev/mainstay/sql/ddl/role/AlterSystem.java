@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.ddl.DdlStatement;
+import dev.mainstay.sql.ddl.StoredSettings;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
@@ -11,6 +12,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.ArchiveUrl;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.SettingRules;
 import dev.mainstay.sql.setting.StandbyNames;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +41,11 @@ public final class AlterSystem {
         int mark = name == null ? -1 : name.indexOf(RoleSettings.ON_MEMBER);
         if (name != null && mark >= 0) {
             setOnMember(find(name.substring(0, mark)), name.substring(mark + 1), statement);
+            return;
+        }
+        if (name != null
+                && statement.args().size() == 1
+                && SettingRules.isAlready(find(name), StoredSettings.value(statement))) {
             return;
         }
         if (name != null) {

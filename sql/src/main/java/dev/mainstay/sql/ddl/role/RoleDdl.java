@@ -291,6 +291,15 @@ public final class RoleDdl {
         set(database, role, set, String.valueOf(set.name()));
     }
 
+    /// A restore stays quiet: its settings were not chosen now, and scripts take warnings for
+    /// faults.
+    private void warnIfWithoutEffect(String name) {
+        if (SettingRules.hasNoEffect(name)
+                && !ddl.context.env().session().backend().isRestoringDump()) {
+            ddl.warn(SqlState.WARNING, "parameter \"" + name + "\" has no effect in Mainstay");
+        }
+    }
+
     /// @param key the name under which the value is stored
     void set(int database, int role, VariableSetStmt set, String key) {
         var values = new LinkedHashMap<String, String>();
@@ -318,6 +327,9 @@ public final class RoleDdl {
                     values.put(
                             key, String.valueOf(ddl.context.env().setting(String.valueOf(name))));
             case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a role");
+        }
+        if (name != null && values.containsKey(key)) {
+            warnIfWithoutEffect(name);
         }
         if (!values.isEmpty()) {
             ddl.put(new RoleSettings(database, role, values));

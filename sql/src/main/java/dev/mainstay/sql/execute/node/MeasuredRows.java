@@ -43,6 +43,11 @@ final class MeasuredRows implements Rows {
     }
 
     @Override
+    public void expect(long count) {
+        rows.expect(count);
+    }
+
+    @Override
     public void allowUnread() {
         rows.allowUnread();
     }

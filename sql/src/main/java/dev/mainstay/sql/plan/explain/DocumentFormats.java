@@ -24,6 +24,19 @@ final class DocumentFormats {
         };
     }
 
+    /// Writes a document without the list around it.
+    static String writeAlone(Map<String, Object> document, ExplainOptions.Format format) {
+        return switch (format) {
+            case JSON -> json(document, "");
+            case YAML -> yaml(document, "").substring(1);
+            case XML ->
+                    xml("explain", document, "")
+                            .replaceFirst(
+                                    ">", " xmlns=\"http://www.postgresql.org/2009/explain\">");
+            case TEXT -> throw new AssertionError();
+        };
+    }
+
     private static String json(Object value, String indent) {
         var inner = indent + "  ";
         return switch (value) {

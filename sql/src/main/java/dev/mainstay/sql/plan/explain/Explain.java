@@ -3,8 +3,10 @@ package dev.mainstay.sql.plan.explain;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.plan.tree.Gather;
 import dev.mainstay.sql.plan.tree.Plan;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,29 @@ public final class Explain {
     public record Serialization(double millis, long kilobytes, String format) {}
 
     public record TriggerTime(String name, String table, double millis, long calls) {}
+
+    /// Returns a plan as `auto_explain` logs it: below a heading, and not as an element of a list.
+    /// The other parameters are those of [#lines].
+    public static String logged(
+            Map<String, String> heading,
+            Plan.Statement statement,
+            CatalogView catalog,
+            ExplainOptions options,
+            ActualFigures.@Nullable Source measured,
+            Function<Plan, @Nullable Gather> gathers,
+            Summary summary) {
+        if (options.format() == ExplainOptions.Format.TEXT) {
+            var text = new StringJoiner("\n");
+            heading.forEach((name, value) -> text.add(name + ": " + value));
+            lines(statement, catalog, options, measured, gathers, summary).forEach(text::add);
+            return text.toString();
+        }
+        var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose()).build();
+        root.markParallel(gathers, List.of());
+        var document = new LinkedHashMap<String, Object>(heading);
+        document.putAll(new ExplainDocument(options, measured).build(root, summary));
+        return DocumentFormats.writeAlone(document, options.format());
+    }
 
     /// Returns the result rows: one for each line of text, or a single row in another format.
     ///

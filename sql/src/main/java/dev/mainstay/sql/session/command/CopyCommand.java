@@ -291,7 +291,8 @@ final class CopyCommand {
             columns.add(new CopyColumn(column.name(), column.type(), column.typmod()));
         }
         long count = 0;
-        try (var rows = context.engine().run(prepared, Session.NO_ARGUMENTS, work)) {
+        var listener = context.log.plans.listener(source.text(), prepared, Session.NO_ARGUMENTS);
+        try (var rows = context.engine().run(prepared, Session.NO_ARGUMENTS, work, listener)) {
             var sink = progress.counted(context.client.copyOut(options.isBinary(), columns.size()));
             var writer = new CopyWriter(options, columns, sink, context.env.formats());
             writer.begin();

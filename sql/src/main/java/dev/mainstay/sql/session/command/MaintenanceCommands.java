@@ -12,6 +12,7 @@ import dev.mainstay.sql.session.CommandTag;
 import dev.mainstay.sql.session.RunningStatement;
 import dev.mainstay.sql.session.SessionContext;
 import dev.mainstay.sql.session.TemporarySchema;
+import dev.mainstay.sql.setting.BuiltInLibraries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -134,12 +135,12 @@ final class MaintenanceCommands {
         return RunningStatement.done("CHECKPOINT");
     }
 
-    /// LOAD loads nothing: there are no libraries, and PL/pgSQL is built in.
+    /// LOAD loads nothing: the libraries that Mainstay has are built in.
     RunningStatement load(String library) {
         if (!context.identity.isSuperuser()) {
             throw SqlErrors.denied("access to library \"" + library + "\" is not allowed");
         }
-        if (!library.equals("plpgsql") && !library.equals("$libdir/plpgsql")) {
+        if (!BuiltInLibraries.contains(library)) {
             context.warn(SqlState.WARNING, "LOAD has no effect: \"" + library + "\" is not loaded");
         }
         return RunningStatement.done("LOAD");

@@ -183,6 +183,7 @@ final class SessionRoutineHost implements RoutineHost {
 
             @Override
             public void rollback() {
+                context.log.lockWaits.forget();
                 context.block.rollbackTo(name);
                 if (context.isViewFixed()) {
                     context.env.renewSearchPath();

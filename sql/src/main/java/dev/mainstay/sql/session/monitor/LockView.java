@@ -22,18 +22,6 @@ final class LockView {
     /// The oid of `pg_locks`.
     private static final long VIEW = 12_073;
 
-    private static final String[] MODES = {
-        "",
-        "AccessShareLock",
-        "RowShareLock",
-        "RowExclusiveLock",
-        "ShareUpdateExclusiveLock",
-        "ShareLock",
-        "ShareRowExclusiveLock",
-        "ExclusiveLock",
-        "AccessExclusiveLock"
-    };
-
     private final Sessions sessions;
     private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
     private final @Nullable SessionContext reader;
@@ -101,7 +89,7 @@ final class LockView {
         row.put("locktype", type);
         row.put("virtualtransaction", transaction(process));
         row.put("pid", process);
-        row.put("mode", MODES[mode]);
+        row.put("mode", LockStatus.MODES.get(mode));
         row.put("granted", sinceMillis == 0);
         row.put("fastpath", false);
         row.put("waitstart", sinceMillis == 0 ? null : (sinceMillis - EPOCH_MILLIS) * 1_000);

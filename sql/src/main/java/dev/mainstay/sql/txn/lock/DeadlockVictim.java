@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
 import java.util.List;
+import java.util.StringJoiner;
 
 /// Chooses the request of a deadlock that fails.
 ///
@@ -14,6 +15,9 @@ final class DeadlockVictim {
     /// A timeout up to this length counts as over once the wait has begun. The victim then does not
     /// depend on how threads are scheduled.
     private static final long NEGLIGIBLE_MILLIS = 10;
+
+    /// The most members of a cycle that an error lists.
+    private static final int SHOWN_MAX = 20;
 
     private DeadlockVictim() {}
 
@@ -58,13 +62,32 @@ final class DeadlockVictim {
     }
 
     /// Makes the victim's thread fail. The caller removes the request from its queue.
-    static void mark(Waiter victim) {
+    ///
+    /// @param members the cycle, in which each member waits for the one before it
+    static void mark(Waiter victim, List<Waiter> members) {
+        var cycle = new StringJoiner("\n");
+        int first = members.indexOf(victim);
+        for (int i = 0; i < Math.min(members.size(), SHOWN_MAX); i++) {
+            var waiter = members.get(Math.floorMod(first - i, members.size()));
+            int blocker = members.get(Math.floorMod(first - i - 1, members.size())).owner.session;
+            var lock = new LockStatus(waiter.owner.session, waiter.request, 0);
+            cycle.add(
+                    "Process "
+                            + lock.session()
+                            + " waits for "
+                            + lock.describe(blocker)
+                            + "; blocked by process "
+                            + blocker
+                            + ".");
+        }
+        victim.cycle = cycle.toString();
         victim.isVictim = true;
         victim.owner.deadlockedAtNanos = System.nanoTime();
     }
 
-    static SqlException error() {
+    static SqlException error(Waiter victim) {
         return new SqlException(SqlState.T_R_DEADLOCK_DETECTED, "deadlock detected")
+                .withDetail(victim.cycle)
                 .withHint("See server log for query details.");
     }
 }

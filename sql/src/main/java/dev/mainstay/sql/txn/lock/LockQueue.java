@@ -40,6 +40,9 @@ final class LockQueue {
         /// Whether the request was taken from the queue to break a deadlock.
         boolean isVictim;
 
+        /// Describes the deadlock of a victim.
+        String cycle = "";
+
         /// The owners for which a [LockRequest#isWaitForHolders] waits; null for other requests.
         private @Nullable List<Owner> awaited;
 

@@ -9,6 +9,19 @@ import java.util.List;
 /// @param session the process id of its owner
 /// @param sinceMillis when the wait began, in milliseconds since 1970; 0 for a held lock
 public record LockStatus(int session, LockRequest request, long sinceMillis) {
+    /// The names of the table lock modes, by their numbers.
+    public static final List<String> MODES =
+            List.of(
+                    "",
+                    "AccessShareLock",
+                    "RowShareLock",
+                    "RowExclusiveLock",
+                    "ShareUpdateExclusiveLock",
+                    "ShareLock",
+                    "ShareRowExclusiveLock",
+                    "ExclusiveLock",
+                    "AccessExclusiveLock");
+
     /// Adds a held lock for each of `modes`.
     public static void addHeld(List<LockStatus> shown, int session, Key key, int modes) {
         boolean isShown = !key.equals(LockRequest.anyTableOf(key));
@@ -24,6 +37,21 @@ public record LockStatus(int session, LockRequest request, long sinceMillis) {
         return request.isTable() && !request.isWaitForHolders()
                 ? ByteBuffer.wrap(request.key().bytes()).getInt(1)
                 : 0;
+    }
+
+    /// Describes an awaited lock for a message. As in `pg_locks`, a wait for a row is a wait for
+    /// the blocker's transaction.
+    public String describe(int blocker) {
+        if (relation() != 0) {
+            return MODES.get(request.mode())
+                    + " on relation "
+                    + Integer.toUnsignedString(relation())
+                    + " of database "
+                    + Integer.toUnsignedString(database());
+        }
+        return isAdvisory()
+                ? "an advisory lock"
+                : "ShareLock on virtual transaction " + blocker + "/0";
     }
 
     public boolean isAdvisory() {

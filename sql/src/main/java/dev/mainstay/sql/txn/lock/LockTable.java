@@ -211,7 +211,7 @@ public final class LockTable {
             while (!waiter.isGranted) {
                 checkOpen(owner);
                 if (waiter.isVictim) {
-                    throw DeadlockVictim.error();
+                    throw DeadlockVictim.error(waiter);
                 }
                 if (owner.isCancelled) {
                     throw cancelled();
@@ -261,7 +261,7 @@ public final class LockTable {
             var soft = cycle.soft();
             if (soft == null || i >= REORDERINGS_MAX) {
                 var victim = DeadlockVictim.choose(waiter, cycle.members());
-                DeadlockVictim.mark(victim);
+                DeadlockVictim.mark(victim, cycle.members());
                 leaveQueue(victim);
                 // The request may have completed further cycles.
                 continue;
