@@ -61,22 +61,19 @@ final class AutoExplainedRows implements Rows {
 
     private static ExplainOptions options(Engine.StatementContext work) {
         var settings = work.settings();
-        var options = ExplainOptions.DEFAULT.with("summary", "off");
-        var names =
-                settings.isOn("auto_explain.log_analyze")
-                        ? List.of(
-                                "format",
-                                "verbose",
-                                "settings",
-                                "analyze",
-                                "buffers",
-                                "wal",
-                                "timing")
-                        : List.of("format", "verbose", "settings");
-        for (var name : names) {
-            options = options.with(name, settings.get("auto_explain.log_" + name));
+        var options =
+                ExplainOptions.DEFAULT
+                        .with("summary", "off")
+                        .with("format", settings.get("auto_explain.log_format"))
+                        .with("verbose", settings.get("auto_explain.log_verbose"))
+                        .with("settings", settings.get("auto_explain.log_settings"));
+        if (!settings.isOn("auto_explain.log_analyze")) {
+            return options;
         }
-        return options;
+        return options.with("analyze", "on")
+                .with("buffers", settings.get("auto_explain.log_buffers"))
+                .with("wal", settings.get("auto_explain.log_wal"))
+                .with("timing", settings.get("auto_explain.log_timing"));
     }
 
     @Override
