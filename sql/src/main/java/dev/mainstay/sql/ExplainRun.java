@@ -35,9 +35,12 @@ final class ExplainRun {
                         + "|constraint_exclusion|cursor_tuple_fraction|effective_cache_size|hash_mem_multiplier|jit|plan_cache_mode|recursive_worktable_factor|search_path|temp_buffers|work_mem");
 
     private final StatementContext work;
+    private final long queryId;
     private ExplainOptions options = ExplainOptions.DEFAULT;
 
-    ExplainRun(ExplainStmt statement, StatementContext work) {
+    /// @param queryId 0 if none is shown
+    ExplainRun(ExplainStmt statement, long queryId, StatementContext work) {
+        this.queryId = queryId;
         this.work = work;
         for (var option : statement.options()) {
             try {
@@ -66,7 +69,7 @@ final class ExplainRun {
                         null,
                         // Whether a step runs in parallel may depend on the parameters.
                         step -> options.isGeneric() ? null : ParallelPlanner.plan(step, execution),
-                        new Explain.Summary(settings(options, work), planning, List.of(), null, 0));
+                        new Explain.Summary(settings(options, work), queryId, planning, List.of(), null, 0));
             }
         }
         start = System.nanoTime();
@@ -88,7 +91,7 @@ final class ExplainRun {
                     options,
                     step -> StepMeasurements.of(execution.statistics(step)),
                     step -> Objects.requireNonNull(execution.statistics(step)).gather,
-                    new Explain.Summary(settings(options, work), planning, times, sent, running));
+                    new Explain.Summary(settings(options, work), queryId, planning, times, sent, running));
         }
     }
 

@@ -19,6 +19,7 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -91,6 +92,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -217,8 +219,8 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public void retain(IntPredicate databaseExists) {
-        tables.retain(databaseExists);
+    public void retain(IntPredicate databaseExists, IntFunction<CatalogView> catalogs) {
+        tables.retain(databaseExists, catalogs);
     }
 
     @Override
@@ -228,7 +230,7 @@ public final class SqlEngine implements Engine {
         if (known == null) {
             var outline =
                     NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
-            known = new Fingerprint(outline.id(), outline.text());
+            known = new Fingerprint(outline.id(), outline.innerId(), outline.text());
             if (key.length() <= KEPT_LENGTH_MAX) {
                 fingerprints.offer(key, known, 4L * key.length());
             }
@@ -548,10 +550,11 @@ public final class SqlEngine implements Engine {
     @Override
     public List<String> explain(
             ExplainStmt statement,
+            long queryId,
             Prepared prepared,
             @Nullable Object[] arguments,
             StatementContext work) {
-        var run = new ExplainRun(statement, work);
+        var run = new ExplainRun(statement, queryId, work);
         return run.lines(
                 (PlannedStatement) prepared,
                 planned ->

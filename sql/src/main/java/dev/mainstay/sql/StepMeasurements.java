@@ -58,7 +58,32 @@ final class StepMeasurements {
         if (actual.removedByFilter > 0) {
             notes.put("Rows Removed by Filter", perLoop(actual.removedByFilter, actual));
         }
+        if (actual.removedByConflictFilter > 0) {
+            notes.put(
+                    "Rows Removed by Conflict Filter",
+                    perLoop(actual.removedByConflictFilter, actual));
+        }
+        if (actual.hasConflictClause) {
+            notes.put("Tuples Inserted", Long.toString(actual.offered - actual.conflicts));
+            notes.put("Conflicting Tuples", Long.toString(actual.conflicts));
+        } else if (actual.offered > 0) {
+            notes.put("Tuples", merged(actual));
+        }
         return notes;
+    }
+
+    /// Returns the counts of a MERGE that are not zero, as `inserted=2 skipped=1`.
+    private static String merged(StepStatistics actual) {
+        long skipped = actual.offered - actual.inserted - actual.updated - actual.deleted;
+        return (named("inserted", actual.inserted)
+                        + named("updated", actual.updated)
+                        + named("deleted", actual.deleted)
+                        + named("skipped", skipped))
+                .strip();
+    }
+
+    private static String named(String name, long count) {
+        return count > 0 ? " " + name + "=" + count : "";
     }
 
     private static String perLoop(long rows, StepStatistics actual) {

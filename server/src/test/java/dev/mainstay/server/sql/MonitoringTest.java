@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -180,6 +181,39 @@ class MonitoringTest {
             assertThat(rows(session, "SHOW work_mem")).containsExactly("32MB");
             rows(session, "SET work_mem = '16MB'");
             assertThat(rows(session, "SHOW work_mem")).containsExactly("16MB");
+        }
+    }
+
+    @Test
+    void activity_showsWaitEvents_andTheIdOfPgStatStatements() throws Exception {
+        try (var watcher = connect("watcher");
+                var sleeper = connect("sleeper")) {
+            rows(watcher, "CREATE EXTENSION pg_stat_statements");
+            rows(sleeper, "SELECT pg_sleep(0)");
+            var seen =
+                    """
+                    SELECT wait_event_type, wait_event, s.query
+                    FROM pg_stat_activity JOIN pg_stat_statements s ON queryid = query_id
+                    WHERE application_name = 'sleeper'
+                    """;
+            Await.until(
+                    "the session is idle",
+                    () ->
+                            rows(watcher, seen)
+                                    .equals(List.of("Client ClientRead SELECT pg_sleep($1)")));
+
+            var sleep = new FutureTask<>(() -> rows(sleeper, "SELECT pg_sleep(600)"));
+            Thread.startVirtualThread(sleep);
+            Await.until(
+                    "the session sleeps",
+                    () ->
+                            rows(watcher, seen)
+                                    .equals(List.of("Timeout PgSleep SELECT pg_sleep($1)")));
+            rows(
+                    watcher,
+                    "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event ="
+                            + " 'PgSleep'");
+            assertThatThrownBy(sleep::get).hasMessageContaining("canceling statement");
         }
     }
 

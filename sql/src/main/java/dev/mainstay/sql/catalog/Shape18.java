@@ -186,12 +186,16 @@ public final class Shape18 {
                 + " FROM %s.%s".formatted(first.text("nspname"), first.text("relname"));
     }
 
+    /// Returns the expression of a column. A default in parentheses is SQL over the base's columns.
     private static String target(Seed.Row column) {
         var source = column.optional("source");
         if (source != null) {
             return IdentifierQuoting.quote(source);
         }
         var value = column.optional("default");
+        if (value != null && value.startsWith("(")) {
+            return value;
+        }
         return (value == null ? "NULL" : "'" + value + "'")
                 + "::"
                 + IdentifierQuoting.quote(Types.get(column.oid("atttypid")).name());

@@ -13,6 +13,16 @@ public final class StepStatistics {
     public long totalNanos;
     public long removedByFilter;
     public long removedByJoinFilter;
+    public long removedByConflictFilter;
+
+    /// For ON CONFLICT and MERGE: the rows that the input has supplied, and what became of them.
+    public long offered;
+
+    public boolean hasConflictClause;
+    public long conflicts;
+    public long inserted;
+    public long updated;
+    public long deleted;
 
     /// The distances that a scan of a vector index has estimated.
     public long entriesCompared;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.service.WaitEvent;
 import dev.mainstay.sql.type.Formats;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,4 +94,7 @@ public interface Env {
 
     /// Throws 57014 if the statement has been cancelled. Long-running functions call this.
     void checkCancelled();
+
+    /// Shows in `pg_stat_activity` what the session waits for; null when the wait ends.
+    default void reportWait(@Nullable WaitEvent event) {}
 }

@@ -1,13 +1,19 @@
 package dev.mainstay.sql.parse;
 
+import java.util.Set;
+
 /// A statement with its constants replaced by parameters, as in `pg_stat_statements`.
 ///
 /// @param id a hash that ignores constants, white space, comments and letter case
+/// @param innerId the id of the statement within an EXPLAIN or a PREPARE; else `id`
 /// @param text the statement with `$n` in place of each constant
-public record NormalizedStatement(long id, String text) {
+public record NormalizedStatement(long id, long innerId, String text) {
 
     /// Only this many characters of a statement count.
     private static final int LENGTH_MAX = 4_096;
+
+    private static final Set<Token> EXPLAIN_WORDS =
+            Set.of(Token.ANALYZE, Token.ANALYSE, Token.VERBOSE);
 
     /// The constants of the FNV-1a hash.
     private static final long BASIS = 0xcbf29ce484222325L;
@@ -19,7 +25,7 @@ public record NormalizedStatement(long id, String text) {
         var sql = whole.substring(from, from + Math.min(to - from, LENGTH_MAX));
         var tokens = Lexer.split(sql);
         var text = new StringBuilder(sql.length());
-        long id = BASIS;
+
         long number = lastParameter(tokens, sql);
         for (int i = 0; tokens.kind(i) != Token.EOF; i++) {
             if (i > 0) {
@@ -29,13 +35,56 @@ public record NormalizedStatement(long id, String text) {
                 text.append('$').append(++number);
             } else {
                 text.append(sql, tokens.start(i), tokens.end(i));
+            }
+        }
+        long id = hash(tokens, 0);
+        int inner = innerStart(tokens);
+        // The parameters may be longer than the constants were.
+        return new NormalizedStatement(
+                id,
+                inner == 0 ? id : hash(tokens, inner),
+                text.substring(0, Math.min(text.length(), LENGTH_MAX)));
+    }
+
+    private static long hash(Tokens tokens, int from) {
+        long id = BASIS;
+        for (int i = from; tokens.kind(i) != Token.EOF; i++) {
+            if (!isConstant(tokens.kind(i))) {
                 id = (id ^ tokens.kind(i).name().hashCode()) * PRIME;
                 id = (id ^ tokens.value(i).hashCode()) * PRIME;
             }
             id = Long.rotateLeft(id, 23) * PRIME;
         }
-        // The parameters may be longer than the constants were.
-        return new NormalizedStatement(id, text.substring(0, Math.min(text.length(), LENGTH_MAX)));
+        return id;
+    }
+
+    /// Returns the first token of the statement within an EXPLAIN or a PREPARE; else 0.
+    private static int innerStart(Tokens tokens) {
+        if (tokens.kind(0) == Token.PREPARE) {
+            return after(tokens, Token.AS);
+        }
+        if (tokens.kind(0) != Token.EXPLAIN) {
+            return 0;
+        }
+        if (tokens.kind(1) == Token.LPAREN
+                && tokens.kind(2) != Token.LPAREN
+                && !SelectParser.isStart(tokens.kind(2))) {
+            return after(tokens, Token.RPAREN);
+        }
+        int at = 1;
+        while (EXPLAIN_WORDS.contains(tokens.kind(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int after(Tokens tokens, Token kind) {
+        for (int i = 0; tokens.kind(i) != Token.EOF; i++) {
+            if (tokens.kind(i) == kind) {
+                return i + 1;
+            }
+        }
+        return 0;
     }
 
     private static boolean isConstant(Token kind) {

@@ -27,7 +27,9 @@ public interface Backends {
             long stateMicros,
             String state,
             String query,
-            @Nullable String waitsFor) {}
+            long queryId,
+            @Nullable String waitsFor,
+            @Nullable WaitEvent otherWait) {}
 
     List<Activity> all();
 

@@ -12,6 +12,9 @@ public interface ServerRows {
     /// an unknown view.
     List<Map<String, @Nullable Object>> rows(String relation);
 
+    /// Makes the row of the current database in `pg_stat_database` count from now on.
+    void resetDatabaseCounters();
+
     /// Describes the background jobs of these members that keep failing or are stuck, and the
     /// problems that their jobs have found.
     default List<String> jobProblems(List<String> members) {

@@ -2,7 +2,9 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.SessionActivity.Times;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// The counters of `pg_stat_database`, for this node's sessions of one database since the node
 /// started. Thread-safe.
@@ -16,6 +18,10 @@ public final class DatabaseCounters {
     public final LongAdder oldSnapshots = new LongAdder();
     public final LongAdder sessions = new LongAdder();
     public final LongAdder killedSessions = new LongAdder();
+
+    /// The row of `pg_stat_database` at the last `pg_stat_reset()`, which the view subtracts,
+    /// because metrics need counters that never decrease. Volatile: any session writes it.
+    public volatile Map<String, @Nullable Object> atReset = Map.of();
 
     /// The times of closed sessions. Guarded by itself.
     private final Times past = new Times();

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,14 +57,16 @@ public interface Engine {
     /// Returns this node's counters for the tables of a database.
     TableActivity activity(int databaseOid);
 
-    /// Frees what the engine keeps for dropped databases.
-    void retain(IntPredicate databaseExists);
+    /// Frees what the engine keeps for dropped databases, and for dropped objects in the others.
+    void retain(IntPredicate databaseExists, IntFunction<CatalogView> catalogs);
 
     /// Parses a text into its statements; an empty text has none.
     List<StatementSource> parse(String text, Consumer<Notice> listener);
 
     /// A statement's text with the constants removed, and its `queryid`, for `pg_stat_statements`.
-    record Fingerprint(long id, String text) {}
+    ///
+    /// @param innerId the id of the statement within an EXPLAIN or a PREPARE; else `id`
+    record Fingerprint(long id, long innerId, String text) {}
 
     Fingerprint fingerprint(StatementSource source);
 
@@ -199,6 +202,7 @@ public interface Engine {
     /// other formats.
     List<String> explain(
             ExplainStmt statement,
+            long queryId,
             Prepared prepared,
             @Nullable Object[] arguments,
             StatementContext work);

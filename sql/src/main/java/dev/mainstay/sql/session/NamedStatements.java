@@ -52,6 +52,10 @@ public final class NamedStatements {
         }
     }
 
+    @Nullable Named find(String name) {
+        return byName.get(name);
+    }
+
     public Named get(String name) {
         var found = byName.get(name);
         if (found == null) {

@@ -60,6 +60,7 @@ final class PortalRunner {
     /// Runs one statement of a simple Query.
     void runSimple(StatementSource source, boolean isLast) {
         var statement = source.statement();
+        context.tracking.begin(source);
         context.block.checkNotFailed(statement);
         boolean isAlone =
                 !context.isInImplicitBlock
@@ -217,6 +218,7 @@ final class PortalRunner {
     /// @param max the most rows to send; 0 for all
     void execute(Portal portal, long max) {
         var statement = portal.compiled.source().statement();
+        context.tracking.begin(portal.compiled.source());
         context.block.checkNotFailed(statement);
         context.block.start(context.env.statementMicros());
         executions++;
@@ -309,7 +311,7 @@ final class PortalRunner {
             portal.spentNanos += System.nanoTime() - begun;
             if (tag != null && !portal.isCounted) {
                 portal.isCounted = true;
-                recordStatistics(portal);
+                context.tracking.record(portal);
             }
             return tag;
         });
@@ -349,20 +351,6 @@ final class PortalRunner {
         }
     }
 
-    /// Adds a finished portal to `pg_stat_statements`.
-    private void recordStatistics(Portal portal) {
-        if (context.node.catalog().tracksStatements() && client.isCounted()) {
-            var kind = context.engine().fingerprint(portal.compiled.source());
-            var statements = context.node.statements;
-            statements.add(
-                    context.databaseOid,
-                    context.identity.currentRole(),
-                    kind,
-                    portal.spentNanos,
-                    portal.sentRows);
-        }
-    }
-
     private void commitImplicit() {
         if (context.block.state() == TransactionBlock.State.IMPLICIT) {
             context.commit();
@@ -391,6 +379,7 @@ final class PortalRunner {
                     throw e;
                 }
                 context.attempt.undo();
+                context.tracking.retry();
                 context.settings.forgetNewCustomSettings();
                 context.discardAttempt();
                 retry.replay.run();

@@ -164,7 +164,11 @@ public final class Session implements AutoCloseable {
         context.queryText = null;
         var named = context.statements.get(statement);
         // The check of an argument's domain may call current_query().
-        context.queryText = named.compiled.isEmpty() ? null : named.compiled.source().text();
+        context.queryText = null;
+        if (!named.compiled.isEmpty()) {
+            activity.show(named.compiled.source().text());
+            context.tracking.begin(named.compiled.source());
+        }
         context.interrupts.runTimed(
                 () -> portals.bind(portal, named, statement, arguments, formats, runsNext));
         log.finish("bind", null, portals.justBound(), activity.messageMicros());

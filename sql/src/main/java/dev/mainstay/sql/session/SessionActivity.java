@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.service.Backends.Activity;
+import dev.mainstay.sql.service.WaitEvent;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,7 @@ public final class SessionActivity {
         context.env.beginMessage(now);
         context.log.statements.beginMessage();
         if (text != null) {
-            context.queryText = text;
-            query = text.length() > SHOWN ? text.substring(0, SHOWN) : text;
+            show(text);
         }
         queryMicros = now;
         if (!isRunning) {
@@ -44,6 +44,13 @@ public final class SessionActivity {
             isRunning = true;
             stateMicros = now;
         }
+    }
+
+    /// Makes `text` the current query text.
+    void show(String text) {
+        context.queryText = text;
+        query = text.length() > SHOWN ? text.substring(0, SHOWN) : text;
+        context.tracking.clear();
     }
 
     /// Returns when the current message has arrived.
@@ -99,7 +106,11 @@ public final class SessionActivity {
                 stateMicros,
                 state(block),
                 query,
-                context.commitWait.isWaiting ? CommitWait.EVENT : context.waitsFor());
+                context.tracking.queryId(),
+                context.commitWait.isWaiting ? CommitWait.EVENT : context.waitsFor(),
+                isRunning || context.login.address() == null
+                        ? context.waitEvent
+                        : WaitEvent.CLIENT_READ);
     }
 
     private String state(TransactionBlock.State block) {

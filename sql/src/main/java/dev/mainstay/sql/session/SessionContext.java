@@ -10,6 +10,7 @@ import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.ExtensionScript;
 import dev.mainstay.sql.service.Progress;
 import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.service.WaitEvent;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.session.admission.Admission;
 import dev.mainstay.sql.session.notify.NotificationQueue;
@@ -75,6 +76,7 @@ public final class SessionContext {
     public final EngineServices engineServices;
     public final StatementCompiler compiler;
     public final Dispatcher dispatcher;
+    public final StatementTracking tracking = new StatementTracking(this);
     final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lostCommits = new LostCommitReport(this);
     public final StatementAttempt attempt = new StatementAttempt();
@@ -95,6 +97,10 @@ public final class SessionContext {
     /// Null unless the client has connected with `replication=database`. Volatile: written before
     /// the first message, and read by other sessions.
     public volatile @Nullable ReplicationCommands replication;
+
+    /// What the session waits for, unless that is a lock or the client. Volatile: the session's
+    /// thread writes it for `pg_stat_activity`.
+    volatile @Nullable WaitEvent waitEvent;
 
     private long statement;
 
@@ -390,6 +396,7 @@ public final class SessionContext {
             listening.write();
             if (hasWritten) {
                 admission.release();
+                waitEvent = WaitEvent.WAL_WRITE;
             }
             block.commit(asyncAuthor);
         } catch (RuntimeException | Error e) {
@@ -398,6 +405,9 @@ public final class SessionContext {
             listening.rollback();
             throw e;
         } finally {
+            if (hasWritten) {
+                waitEvent = null;
+            }
             env.endTransaction();
             locks.endTransaction();
             portalsBefore = portals.created();

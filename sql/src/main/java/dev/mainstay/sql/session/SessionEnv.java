@@ -8,6 +8,7 @@ import dev.mainstay.sql.function.RoutineCalls;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.service.WaitEvent;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import java.util.SplittableRandom;
@@ -351,6 +352,11 @@ public final class SessionEnv implements Env {
     /// Suppresses notices while the session does work that its client did not ask for.
     void setQuiet(boolean isQuiet) {
         this.isQuiet = isQuiet;
+    }
+
+    @Override
+    public void reportWait(@Nullable WaitEvent event) {
+        context.waitEvent = event;
     }
 
     @Override

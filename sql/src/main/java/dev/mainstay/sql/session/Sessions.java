@@ -304,7 +304,7 @@ public final class Sessions implements Backends, AutoCloseable {
         statistics.retain(exists);
         swept.removeIf(oid -> !exists.test(oid));
         catalog.retain(exists);
-        engine.retain(exists);
+        engine.retain(exists, this::currentCatalog);
     }
 
     /// Only for the thread of [#runWatchdog].

@@ -26,6 +26,7 @@ public final class StatementTimes {
     private static final class Sums {
 
         private final String text;
+        private final long sinceMicros = SessionClock.micros();
         private long calls;
         private long rows;
         private double total;
@@ -50,11 +51,11 @@ public final class StatementTimes {
         }
     }
 
-    synchronized void add(int database, int role, Engine.Fingerprint kind, long nanos, long rows) {
-        var whose = new UserQuery(database, role, kind.id());
+    synchronized void add(int database, int role, long id, String text, long nanos, long rows) {
+        var whose = new UserQuery(database, role, id);
         var sums = all.get(whose);
         if (sums == null) {
-            var text = kind.text();
+
             sums = new Sums(text.substring(0, Math.min(text.length(), TEXT_CHARACTERS_MAX)));
             while (all.size() >= KINDS_MAX || characters + sums.text.length() > CHARACTERS_MAX) {
                 forgetRare();
@@ -111,6 +112,8 @@ public final class StatementTimes {
             row.put("mean_exec_time", sums.total / sums.calls);
             row.put("stddev_exec_time", Math.sqrt(Math.max(0, sums.squares) / sums.calls));
             row.put("rows", sums.rows);
+            row.put("stats_since", sums.sinceMicros);
+            row.put("minmax_stats_since", sums.sinceMicros);
             rows.add(row);
         });
         return rows;

@@ -23,6 +23,7 @@ final class SettingEffects {
                     "client_connection_check_interval",
                     "client_encoding",
                     "client_min_messages",
+                    "compute_query_id",
                     "createrole_self_grant",
                     "cursor_tuple_fraction",
                     "deadlock_timeout",
@@ -85,6 +86,7 @@ final class SettingEffects {
                     "tcp_keepalives_idle",
                     "tcp_keepalives_interval",
                     "temp_file_limit",
+                    "track_functions",
                     "transaction_deferrable",
                     "transaction_isolation",
                     "transaction_read_only",
@@ -122,6 +124,11 @@ final class SettingEffects {
                     Map.entry("timezone_abbreviations", "Default"),
                     Map.entry("trace_notify", "off"),
                     Map.entry("trace_sort", "off"),
+                    Map.entry("track_activities", "on"),
+                    Map.entry("track_cost_delay_timing", "off"),
+                    Map.entry("track_counts", "on"),
+                    Map.entry("track_io_timing", "off"),
+                    Map.entry("track_wal_io_timing", "off"),
                     Map.entry("transform_null_equals", "off"));
 
     private static final Set<String> PRELOADS =

@@ -26,21 +26,34 @@ record CommittedTables(
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
         return new TableScan(
-                plan, source(plan, execution), execution, counts.of(plan.table().oid(), own));
+                plan,
+                source(plan, execution),
+                execution,
+                counts.of(plan.table().oid(), own),
+                !isDivided(plan));
     }
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
         return new IndexScan(
-                plan, source(plan, execution), execution, counts.of(plan.index().oid(), own), null);
+                plan,
+                source(plan, execution),
+                execution,
+                counts.of(plan.index().oid(), own),
+                !isDivided(plan),
+                null);
     }
 
     @SuppressWarnings("ReferenceEquality") // a self-join has equal scans
+    private boolean isDivided(Plan scan) {
+        return scan == divided;
+    }
+
     private ScanSource source(Plan scan, Execution execution) {
         return ScanSource.ofCommitted(
                 tables.layout(Fragment.table(scan), execution),
                 state,
-                scan == divided ? range : null);
+                isDivided(scan) ? range : null);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.error.StatementErrors;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
@@ -27,6 +28,7 @@ final class ConflictAction {
     private final Plan.Conflict plan;
     private final Execution execution;
     private final Transaction transaction;
+    private final @Nullable StepStatistics actual;
 
     private final Map<ResultTable, Arbiters> arbiters = new HashMap<>(2);
 
@@ -43,7 +45,11 @@ final class ConflictAction {
     /// existing row comes first.
     private final boolean isConditionLeakproof;
 
-    ConflictAction(Plan.Conflict plan, Execution execution) {
+    ConflictAction(Plan.Conflict plan, @Nullable StepStatistics actual, Execution execution) {
+        this.actual = actual;
+        if (actual != null) {
+            actual.hasConflictClause = true;
+        }
         this.plan = plan;
         this.execution = execution;
         transaction = execution.transaction();
@@ -83,6 +89,10 @@ final class ConflictAction {
     byte @Nullable [] findConflict(ResultTable table, @Nullable Object[] proposed) {
         var own = arbiters(table);
         var clash = table.writer.findConflict(proposed, own.indexes, own.lock);
+        if (actual != null) {
+            actual.offered++;
+            actual.conflicts += clash == null ? 0 : 1;
+        }
         if (clash != null) {
             OwnRewrites.checkReadable(table.writer.layout().table(), transaction);
             if (!plan.isUpdate()) {
@@ -151,6 +161,9 @@ final class ConflictAction {
             table.check(CheckKind.CONFLICTING_ROW, before);
         }
         if (condition != null && !condition.isTrue(existing, excluded)) {
+            if (actual != null) {
+                actual.removedByConflictFilter++;
+            }
             return null;
         }
         if (isConditionLeakproof) {

@@ -168,7 +168,11 @@ final class ExclusionCheck implements IndexWriter {
             throw violations.noArbiter(index);
         }
         @Nullable Object @Nullable [] values = values(row);
-        var conflict = values == null ? null : findOrLock(null, values);
+        if (values == null) {
+            return null;
+        }
+        var conflict = findOrLock(null, values);
+        ImplicitScans.count(index, conflict == null ? 0 : 1, execution);
         return conflict == null ? null : conflict.key;
     }
 
@@ -181,6 +185,7 @@ final class ExclusionCheck implements IndexWriter {
 
     private void check(byte[] key, @Nullable Object[] values) {
         var conflict = findOrLock(key, values);
+        ImplicitScans.count(index, conflict == null ? 0 : 1, execution);
         if (conflict != null) {
             throw transaction
                     .writerLocks()

@@ -29,6 +29,7 @@ final class IndexScan implements Rows {
     private final IndexKeys keys;
     private final ScanProjection shape;
     private final TableCounts.Counts counts;
+    private final boolean isWhole;
 
     /// Rows that were read and are not yet in `counts`.
     private long read;
@@ -51,13 +52,16 @@ final class IndexScan implements Rows {
     private boolean hasBegun;
     private @Nullable KeyCursor entries;
 
+    /// @param isWhole false for one range of a parallel scan, which does not count as a scan
     /// @param bitmapScan the rows of the plan's bitmap, if it has one
     IndexScan(
             Plan.IndexScan plan,
             ScanSource source,
             Execution execution,
             TableCounts.Counts counts,
+            boolean isWhole,
             @Nullable Rows bitmapScan) {
+        this.isWhole = isWhole;
         this.bitmapScan = bitmapScan;
         this.counts = counts;
         this.plan = plan;
@@ -94,11 +98,16 @@ final class IndexScan implements Rows {
                 entries.close();
                 entries = null;
             }
-            if (!hasBegun) {
+            boolean isFirst = !hasBegun;
+            if (isFirst) {
                 hasBegun = true;
                 seeks.start();
             }
             var prefix = seeks.next();
+            // As in PostgreSQL, each value of a list counts as a scan.
+            if (isWhole && (isFirst || prefix != null)) {
+                counts.addScan(execution.env().statementMicros());
+            }
             if (prefix == null) {
                 return null;
             }

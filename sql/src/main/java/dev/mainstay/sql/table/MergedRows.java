@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.kind.TriggerEvent;
@@ -28,6 +29,7 @@ final class MergedRows implements Rows {
     private final Plan.Modify plan;
     private final Execution execution;
     private final Transaction transaction;
+    private final @Nullable StepStatistics actual;
     private final Rows input;
     private final ResultTable root;
     private final ForeignKeyChecks foreignKeys;
@@ -65,6 +67,7 @@ final class MergedRows implements Rows {
         this.foreignKeys = foreignKeys;
         this.root = root;
         transaction = execution.transaction();
+        actual = execution.statistics(plan);
         lastWrite = LastWrite.of(execution);
         returning = new ReturningList(plan, lastWrite.forReturning(plan), execution);
         var rows = execution.open(plan.input());
@@ -110,6 +113,9 @@ final class MergedRows implements Rows {
                 }
                 execution.whenWritten(foreignKeys::runQueued);
                 return null;
+            }
+            if (actual != null) {
+                actual.offered++;
             }
             merge(read.clone());
         }
@@ -198,6 +204,13 @@ final class MergedRows implements Rows {
         @Nullable Object @Nullable [] output = returning.evaluate(command, written, read);
         if (output != null) {
             outputs.add(output);
+        }
+        if (written != null && actual != null) {
+            switch (command) {
+                case INSERT -> actual.inserted++;
+                case DELETE -> actual.deleted++;
+                default -> actual.updated++;
+            }
         }
     }
 

@@ -66,7 +66,11 @@ final class ModifiedRows implements Rows {
                         plan.keyColumn(),
                         LockWaitPolicy.BLOCK,
                         execution);
-        conflict = plan.conflict() == null ? null : new ConflictAction(plan.conflict(), execution);
+        conflict =
+                plan.conflict() == null
+                        ? null
+                        : new ConflictAction(
+                                plan.conflict(), execution.statistics(plan), execution);
     }
 
     /// A plain INSERT needs no read-ahead, because it does not wait for the locks of its keys.

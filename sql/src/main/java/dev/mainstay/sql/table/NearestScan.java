@@ -143,6 +143,7 @@ final class NearestScan implements Rows {
     }
 
     private void begin() {
+        counts.addScan(execution.env().statementMicros());
         var query = LargeValue.resolve(operands[0].value(Evaluator.NO_ROW, Evaluator.NO_ROW));
         count =
                 operands[1].value(Evaluator.NO_ROW, Evaluator.NO_ROW) instanceof Long limit

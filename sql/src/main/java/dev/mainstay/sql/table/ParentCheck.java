@@ -220,6 +220,7 @@ final class ParentCheck {
             reportMissing(constraint, child, parent, values);
             return;
         }
+        ImplicitScans.count(index.index(), 1, execution);
         if (known.contains(Key.wrap(entry))) {
             return;
         }

@@ -113,7 +113,9 @@ final class ReferentialActions {
     private boolean parentExists(TableLayout parent, Reference reference, @Nullable Object[] key) {
         var index = parent.keys(reference.constraint().index());
         var entry = index.prefix(new KeyBuilder(), inIndexOrder(index, reference, key), key.length);
-        return execution.transaction().getNewest(entry.toByteArray()) != null;
+        boolean exists = execution.transaction().getNewest(entry.toByteArray()) != null;
+        ImplicitScans.count(index.index(), exists ? 1 : 0, execution);
+        return exists;
     }
 
     private static @Nullable Object[] inIndexOrder(
@@ -407,8 +409,10 @@ final class ReferentialActions {
             SpillMap except,
             long atMost,
             RowStore found) {
+        long read = 0;
         try (var rows = execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (found.size() < atMost && rows.next()) {
+                read++;
                 execution.checkCancelled();
                 boolean isRow = index == null || index.keys().index().holdsRows();
                 var key =
@@ -433,6 +437,11 @@ final class ReferentialActions {
                     found.add(new Object[] {key});
                 }
             }
+        }
+        if (index == null) {
+            ImplicitScans.count(layout.table(), read, execution);
+        } else {
+            ImplicitScans.count(index.keys().index(), read, execution);
         }
     }
 

@@ -99,7 +99,7 @@ public final class ReplicaWriter {
         var table = root.of(leaf);
         var wanted = new HashMap<Integer, @Nullable Object>();
         identity.forEach((column, value) -> wanted.put(table.columns.inChild(column), value));
-        var found = new RowSearch(table.writer.layout(), transaction).lock(wanted, strength);
+        var found = new RowSearch(table.writer.layout(), execution).lock(wanted, strength);
         return found == null ? null : new Located(table, found);
     }
 

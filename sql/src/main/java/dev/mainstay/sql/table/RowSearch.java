@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.LargeValue;
 import dev.mainstay.sql.txn.KeyCursor;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// table.
 final class RowSearch {
     private final TableLayout layout;
+    private final Execution execution;
     private final Transaction transaction;
 
     /// A locked row, whose large values are references.
@@ -30,9 +32,10 @@ final class RowSearch {
         }
     }
 
-    RowSearch(TableLayout layout, Transaction transaction) {
+    RowSearch(TableLayout layout, Execution execution) {
         this.layout = layout;
-        this.transaction = transaction;
+        this.execution = execution;
+        transaction = execution.transaction();
     }
 
     /// Returns null if no row matches.
@@ -41,7 +44,9 @@ final class RowSearch {
     @Nullable Found lock(Map<Integer, @Nullable Object> wanted, RowLockMode strength) {
         var primary = layout.primary();
         if (primary != null && usableParts(primary, wanted) == primary.index().parts().size()) {
-            return lockIfMatching(prefix(primary, wanted), wanted, strength);
+            var found = lockIfMatching(prefix(primary, wanted), wanted, strength);
+            ImplicitScans.count(primary.index(), found == null ? 0 : 1, execution);
+            return found;
         }
         while (true) {
             var key = find(wanted);
@@ -74,9 +79,11 @@ final class RowSearch {
         var index = bestIndex(wanted);
         var from = index == null ? layout.rowPrefix() : prefix(index, wanted);
         byte[] equal = null;
+        long read = 0;
         try (var cursor = transaction.scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (cursor.next()) {
                 Interrupts.check();
+                read++;
                 var found = rowAt(cursor, index);
                 if (found != null && isEqual(found.row, wanted)) {
                     equal = found.key.clone();
@@ -88,6 +95,11 @@ final class RowSearch {
                     }
                 }
             }
+        }
+        if (index == null) {
+            ImplicitScans.count(layout.table(), read, execution);
+        } else {
+            ImplicitScans.count(index.index(), read, execution);
         }
         return equal;
     }

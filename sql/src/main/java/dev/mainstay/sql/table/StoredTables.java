@@ -2,6 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogHistory;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
@@ -26,13 +27,13 @@ import dev.mainstay.sql.service.TableActivity;
 import dev.mainstay.sql.txn.CommittedCursor;
 import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.RelationCounts;
-import dev.mainstay.sql.txn.RelationCounts.Kind;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +61,8 @@ public final class StoredTables implements TableAccess {
         var source = beginScan(plan.table(), null, execution);
         execution.transaction().dryRun.noteScan(false);
         var counts = numbers.counts(execution.transaction(), plan.table().oid());
-        counts.add(Kind.SCANS);
-        return new TableScan(plan, source, execution, counts);
+
+        return new TableScan(plan, source, execution, counts, true);
     }
 
     @Override
@@ -77,7 +78,7 @@ public final class StoredTables implements TableAccess {
         }
         var source = beginScan(plan.table(), plan.index(), execution);
         var counts = numbers.counts(execution.transaction(), plan.index().oid());
-        counts.add(Kind.SCANS);
+
         if (plan.isNearestSearch()) {
             return new NearestScan(plan, source, execution, counts, graphs);
         }
@@ -86,7 +87,12 @@ public final class StoredTables implements TableAccess {
         }
         var bitmap = plan.entries().bitmap();
         return new IndexScan(
-                plan, source, execution, counts, bitmap == null ? null : scan(bitmap, execution));
+                plan,
+                source,
+                execution,
+                counts,
+                true,
+                bitmap == null ? null : scan(bitmap, execution));
     }
 
     @Override
@@ -114,7 +120,7 @@ public final class StoredTables implements TableAccess {
     @Override
     public List<KeyRange> split(Plan scan, int count, Execution execution) {
         var from = TableLayout.prefix(Fragment.table(scan).storage());
-        // Opening the scan takes its locks and counts it.
+        // Opening the scan takes its locks.
         try (var rows =
                 scan instanceof Plan.IndexScan by
                         ? scan(by, execution)
@@ -125,13 +131,22 @@ public final class StoredTables implements TableAccess {
                             : rows instanceof IndexScan by
                                     ? by.onlySpan()
                                     : new Span(from, IndexKeys.endOfPrefix(from));
-            return span == null
-                    ? List.of()
-                    : KeyRangeSplitter.split(
-                            execution.transaction(),
-                            span.from(),
-                            Objects.requireNonNull(span.to()),
-                            count);
+            if (span == null) {
+                return List.of();
+            }
+            var transaction = execution.transaction();
+            var ranges =
+                    KeyRangeSplitter.split(
+                            transaction, span.from(), Objects.requireNonNull(span.to()), count);
+            if (!ranges.isEmpty()) {
+                // All ranges together count as one scan.
+                int relation =
+                        scan instanceof Plan.IndexScan by
+                                ? by.index().oid()
+                                : Fragment.table(scan).oid();
+                numbers.counts(transaction, relation).addScan(execution.env().statementMicros());
+            }
+            return ranges;
         }
     }
 
@@ -146,9 +161,18 @@ public final class StoredTables implements TableAccess {
         return numbers.counts(database);
     }
 
-    /// Frees the counters of dropped databases.
-    public void retain(IntPredicate exists) {
+    /// Frees the counters of dropped databases, tables, indexes and functions.
+    public void retain(IntPredicate exists, IntFunction<CatalogView> catalogs) {
         numbers.counts.keySet().removeIf(database -> !exists.test(database));
+        numbers.counts.forEach((database, counts) ->
+                counts.forgetDropped(() -> existsIn(catalogs.apply(database))));
+    }
+
+    private static IntPredicate existsIn(CatalogView catalog) {
+        return oid ->
+                catalog.relation(oid) != null
+                        || catalog.tableOfIndex(oid) != null
+                        || catalog.routine(oid) != null;
     }
 
     /// Returns the sum of the counted changes under these storage numbers.

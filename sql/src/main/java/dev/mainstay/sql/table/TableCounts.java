@@ -9,18 +9,28 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Totals this node's scans and writes of each table and index, in memory. Thread-safe.
 final class TableCounts implements TableActivity {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
-    private static final int COUNT_MAX = 100_000;
+
+    /// Below this number of counted objects, those that were dropped are not worth looking for.
+    static final int SWEEP_MIN = 10_000;
 
     /// Fewer inserts outdate no plan.
     private static final long GROWTH_MIN = 500;
 
     private final Map<Integer, Totals> known = new ConcurrentHashMap<>();
+
+    /// The sums of the counters that were reset or forgotten.
+    private final Totals retired = new Totals();
+
+    /// The size of `known` at which [#forgetDropped] acts next. Guarded by `this`.
+    private int sweepAt = SWEEP_MIN;
 
     /// How often an event has happened to a relation, when it happened last, and the counts at that
     /// time.
@@ -37,6 +47,9 @@ final class TableCounts implements TableActivity {
 
         /// When `plannedInserts` was last exceeded, or null. Volatile: any session writes it.
         private volatile @Nullable Long grownNanos;
+
+        /// See [TableActivity#lastScan]; 0 for never. Volatile: any session writes it.
+        private volatile long scanMicros;
 
         private Totals() {
             for (var kind : Kind.values()) {
@@ -60,6 +73,14 @@ final class TableCounts implements TableActivity {
             this.ofTransaction = ofTransaction;
         }
 
+        /// Counts the start of a scan by a statement that began at `micros`.
+        void addScan(long micros) {
+            add(Kind.SCANS);
+            if (ofNode.scanMicros < micros) {
+                ofNode.scanMicros = micros;
+            }
+        }
+
         void add(Kind kind) {
             add(kind, 1);
         }
@@ -78,13 +99,31 @@ final class TableCounts implements TableActivity {
 
     private Totals of(int relation) {
         var counts = known.get(relation);
-        if (counts != null) {
-            return counts;
+        return counts != null ? counts : known.computeIfAbsent(relation, _ -> new Totals());
+    }
+
+    /// Frees the counters of dropped objects, once there may be many. An object whose creation is
+    /// not committed yet loses its first counts.
+    synchronized void forgetDropped(Supplier<IntPredicate> existence) {
+        if (known.size() >= sweepAt) {
+            var exists = existence.get();
+            known.keySet().stream().filter(oid -> !exists.test(oid)).forEach(this::reset);
+            sweepAt = Math.max(SWEEP_MIN, 2 * known.size());
         }
-        if (known.size() >= COUNT_MAX) {
-            known.clear();
-        }
-        return known.computeIfAbsent(relation, _ -> new Totals());
+    }
+
+    @Override
+    public void countScan(
+            int relation, RelationCounts transaction, Kind kind, long rows, long micros) {
+        var counts = of(relation, transaction);
+        counts.addScan(micros);
+        counts.add(kind, rows);
+    }
+
+    @Override
+    public @Nullable Long lastScan(int relation) {
+        var counts = known.get(relation);
+        return counts == null || counts.scanMicros == 0 ? null : (Long) counts.scanMicros;
     }
 
     @Override
@@ -94,8 +133,8 @@ final class TableCounts implements TableActivity {
     }
 
     @Override
-    public long total(Kind kind) {
-        long sum = 0;
+    public synchronized long total(Kind kind) {
+        long sum = retired.number(kind).sum();
         for (var counts : known.values()) {
             sum += counts.number(kind).sum();
         }
@@ -148,8 +187,16 @@ final class TableCounts implements TableActivity {
     }
 
     @Override
-    public void reset(int relation) {
-        known.remove(relation);
+    public synchronized void reset(int relation) {
+        var counts = known.remove(relation);
+        if (counts != null) {
+            counts.numbers.forEach((kind, number) -> retired.number(kind).add(number.sum()));
+        }
+    }
+
+    @Override
+    public void resetAll() {
+        known.keySet().forEach(this::reset);
     }
 
     private @Nullable Mark mark(int relation, Event event) {

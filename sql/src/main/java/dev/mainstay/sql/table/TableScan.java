@@ -19,6 +19,7 @@ final class TableScan implements Rows {
 
     private final ScanProjection shape;
     private final TableCounts.Counts counts;
+    private final boolean isWhole;
 
     /// Rows that were read and are not yet in `counts`.
     private long read;
@@ -26,8 +27,14 @@ final class TableScan implements Rows {
     private final @Nullable Evaluator filter;
     private @Nullable KeyCursor rows;
 
+    /// @param isWhole false for one range of a parallel scan, which does not count as a scan
     TableScan(
-            Plan.SeqScan plan, ScanSource source, Execution execution, TableCounts.Counts counts) {
+            Plan.SeqScan plan,
+            ScanSource source,
+            Execution execution,
+            TableCounts.Counts counts,
+            boolean isWhole) {
+        this.isWhole = isWhole;
         this.counts = counts;
         this.execution = execution;
         actual = execution.statistics(plan);
@@ -40,6 +47,9 @@ final class TableScan implements Rows {
     @Override
     public @Nullable Object @Nullable [] next() {
         if (rows == null) {
+            if (isWhole) {
+                counts.addScan(execution.env().statementMicros());
+            }
             var from = source.layout().rowPrefix();
             rows = source.scan(from, IndexKeys.endOfPrefix(from), false);
         }

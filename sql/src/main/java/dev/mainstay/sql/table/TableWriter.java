@@ -64,6 +64,7 @@ final class TableWriter {
 
     private final KeyBuilder sink = new KeyBuilder();
 
+    private final Execution execution;
     private final TableCounts.Counts counts;
     private final AtomicLong inserted;
 
@@ -76,6 +77,7 @@ final class TableWriter {
             RowNumbers numbers,
             ForeignKeyChecks foreignKeys) {
         this.layout = layout;
+        this.execution = execution;
         hiddenKeys =
                 layout.primary() == null
                         ? new HiddenKeys(layout, execution.transaction(), numbers)
@@ -134,7 +136,7 @@ final class TableWriter {
             if (index.isValid() || (isConstraint && index.isUnique())) {
                 indexes.add(
                         index.isBtree() ? btrees++ : indexes.size(),
-                        new ValidIndex(layout, builder, transaction, deferrable, violations));
+                        new ValidIndex(layout, builder, execution, deferrable, violations));
             } else {
                 indexes.add(new InvalidIndex(layout, builder, execution));
             }
@@ -340,6 +342,7 @@ final class TableWriter {
         if (primary != null && isArbiter(primary, arbiters)) {
             var key = primary.uniqueKey(sink, primary.values(row));
             var clash = Objects.requireNonNull(primaryKeys).findOrLock(key, lock);
+            ImplicitScans.count(primary.keys().index(), clash == null ? 0 : 1, execution);
             if (clash != null) {
                 return clash;
             }

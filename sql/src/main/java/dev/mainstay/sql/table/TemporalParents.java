@@ -139,6 +139,7 @@ final class TemporalParents {
                 }
             }
         }
+        ImplicitScans.count(index.index(), found.size(), execution);
         return found;
     }
 

@@ -73,6 +73,7 @@ final class TokenScan implements Rows {
     @Override
     public @Nullable Object @Nullable [] next() {
         if (found == null) {
+            counts.addScan(execution.env().statementMicros());
             var transaction = source.transaction();
             boolean isTracked =
                     transaction.isolation() == Isolation.SERIALIZABLE && !transaction.isReadOnly();

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockWait;
@@ -21,17 +22,19 @@ final class ValidIndex implements IndexWriter {
     private final StoredEntries stored;
     private final UniqueKeys unique;
     private final DeferrableKeys deferrable;
+    private final Execution execution;
     private final Transaction transaction;
     private final ConstraintViolations violations;
 
     ValidIndex(
             TableLayout layout,
             IndexEntryBuilder builder,
-            Transaction transaction,
+            Execution execution,
             DeferrableKeys deferrable,
             ConstraintViolations violations) {
         this.builder = builder;
-        this.transaction = transaction;
+        this.execution = execution;
+        transaction = execution.transaction();
         this.deferrable = deferrable;
         this.violations = violations;
         keys = builder.keys();
@@ -124,8 +127,11 @@ final class ValidIndex implements IndexWriter {
             throw violations.noArbiter(keys.index());
         }
         @Nullable Object[] values = builder.values(row);
-        return keys.isUnique(values)
-                ? unique.findOrLock(builder.uniqueKey(new KeyBuilder(), values), lock)
-                : null;
+        var clash =
+                keys.isUnique(values)
+                        ? unique.findOrLock(builder.uniqueKey(new KeyBuilder(), values), lock)
+                        : null;
+        ImplicitScans.count(keys.index(), clash == null ? 0 : 1, execution);
+        return clash;
     }
 }

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// How a transaction has used each table and index, also in savepoints that were rolled back.
-/// `pg_stat_xact_all_tables` shows it. Thread-safe, because parallel workers count too.
+/// How a transaction has used each table, index and function, also in savepoints that were rolled
+/// back. `pg_stat_xact_all_tables` shows it. Thread-safe, because parallel workers count too.
 @SuppressWarnings("EnumOrdinal") // an EnumMap would cost every transaction six more objects
 public final class RelationCounts {
 
@@ -14,14 +14,17 @@ public final class RelationCounts {
     private final Map<Integer, Counters> known = new ConcurrentHashMap<>(2);
 
     /// The counters: sequential or index SCANS, rows READ by sequential scans, rows FETCHED by
-    /// index scans, and written rows.
+    /// index scans, written rows, and the CALLS of a function with their times.
     public enum Kind {
         SCANS,
         READ,
         FETCHED,
         INSERTED,
         UPDATED,
-        DELETED
+        DELETED,
+        CALLS,
+        TOTAL_NANOS,
+        SELF_NANOS
     }
 
     /// The counters of one table or index.

@@ -118,6 +118,22 @@ CREATE VIEW pg_stat_xact_user_tables AS
 SELECT * FROM pg_stat_xact_all_tables
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
 
+CREATE VIEW pg_stat_user_functions AS
+SELECT p.oid AS funcid, n.nspname AS schemaname, p.proname AS funcname,
+    pg_stat_get_function_calls(p.oid) AS calls,
+    pg_stat_get_function_total_time(p.oid) AS total_time,
+    pg_stat_get_function_self_time(p.oid) AS self_time
+FROM pg_proc p LEFT JOIN pg_namespace n ON n.oid = p.pronamespace
+WHERE p.prolang <> 12 AND pg_stat_get_function_calls(p.oid) IS NOT NULL;
+
+CREATE VIEW pg_stat_xact_user_functions AS
+SELECT p.oid AS funcid, n.nspname AS schemaname, p.proname AS funcname,
+    pg_stat_get_xact_function_calls(p.oid) AS calls,
+    pg_stat_get_xact_function_total_time(p.oid) AS total_time,
+    pg_stat_get_xact_function_self_time(p.oid) AS self_time
+FROM pg_proc p LEFT JOIN pg_namespace n ON n.oid = p.pronamespace
+WHERE p.prolang <> 12 AND pg_stat_get_xact_function_calls(p.oid) IS NOT NULL;
+
 CREATE VIEW pg_statio_all_tables AS
 SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
     0::bigint AS heap_blks_read, 0::bigint AS heap_blks_hit, 0::bigint AS idx_blks_read,
@@ -235,4 +251,7 @@ CREATE VIEW pg_catalog_18.pg_wait_events AS
 VALUES ('IPC', 'SyncRep', 'Waiting until the members that synchronous_commit names have a commit'),
     ('Lock', 'advisory', 'Waiting for an advisory lock'),
     ('Lock', 'relation', 'Waiting for a lock on a relation'),
-    ('Lock', 'virtualxid', 'Waiting for another transaction to end');
+    ('Lock', 'virtualxid', 'Waiting for another transaction to end'),
+    ('Client', 'ClientRead', 'Waiting to read data from the client'),
+    ('LWLock', 'WALWrite', 'Waiting until a majority has a commit on disk'),
+    ('Timeout', 'PgSleep', 'Waiting due to a call to pg_sleep or a sibling function');

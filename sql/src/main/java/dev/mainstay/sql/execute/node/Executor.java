@@ -36,7 +36,7 @@ public final class Executor {
 
     static Rows measured(Plan plan, Rows rows, Execution execution) {
         StepStatistics actual = execution.statistics(plan);
-        return actual == null ? rows : new MeasuredRows(rows, actual, execution.written());
+        return actual == null ? rows : new MeasuredRows(plan, rows, actual, execution.written());
     }
 
     /// Opens the input of an aggregate or a sort, as a parallel scan if possible.

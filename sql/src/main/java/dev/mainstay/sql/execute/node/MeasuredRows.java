@@ -2,6 +2,7 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.spill.TempFileQuota;
 import dev.mainstay.sql.txn.WriteCounts;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,14 @@ final class MeasuredRows implements Rows {
     private final StepStatistics actual;
     private final WriteCounts written;
     private final @Nullable TempFileQuota files = TempFileQuota.current();
+
+    /// A write without RETURNING has rows only so that its caller can count them.
+    private final boolean returnsRows;
+
     private boolean hasBegun;
 
-    MeasuredRows(Rows rows, StepStatistics actual, WriteCounts written) {
+    MeasuredRows(Plan plan, Rows rows, StepStatistics actual, WriteCounts written) {
+        returnsRows = !(plan instanceof Plan.Modify) || plan.width() > 0;
         this.written = written;
         this.rows = rows;
         this.actual = actual;
@@ -36,7 +42,7 @@ final class MeasuredRows implements Rows {
             actual.loops++;
             actual.startupNanos += nanos;
         }
-        if (row != null) {
+        if (row != null && returnsRows) {
             actual.rows++;
         }
         return row;

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.WaitEvent;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.Timestamps;
 import dev.mainstay.support.Deadline;
@@ -37,8 +38,17 @@ final class SleepFunctions {
         return sleep(call, ((double) timestamp - TimeConstructors.clock()) / Timestamps.SECOND);
     }
 
-    /// Sleeps in short pieces, so that the statement can be cancelled.
     private static Object sleep(CallSite call, double seconds) {
+        call.env().reportWait(WaitEvent.SLEEP);
+        try {
+            return sleepInPieces(call, seconds);
+        } finally {
+            call.env().reportWait(null);
+        }
+    }
+
+    /// Sleeps in short pieces, so that the statement can be cancelled.
+    private static Object sleepInPieces(CallSite call, double seconds) {
         // A large negative time would wrap around to a large positive one.
         var end = Deadline.in(Duration.ofNanos((long) (Math.max(seconds, 0) * NANOS_PER_SECOND)));
         while (!end.hasPassed()) {

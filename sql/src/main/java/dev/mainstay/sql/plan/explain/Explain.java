@@ -18,13 +18,15 @@ public final class Explain {
     /// What is shown below the plan. Times are in milliseconds.
     ///
     /// @param settings the parameters of the planner that do not have their built-in values
+    /// @param queryId 0 if none is shown
     public record Summary(
             Map<String, String> settings,
+            long queryId,
             double planning,
             List<TriggerTime> triggers,
             @Nullable Serialization serialization,
             double execution) {
-        public static final Summary NONE = new Summary(Map.of(), 0, List.of(), null, 0);
+        public static final Summary NONE = new Summary(Map.of(), 0, 0, List.of(), null, 0);
     }
 
     /// What it took to convert the result rows for the client.

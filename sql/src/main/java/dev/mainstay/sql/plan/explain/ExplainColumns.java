@@ -134,6 +134,24 @@ final class ExplainColumns {
                                 : over(modify.input(), modify.input()).of(expression));
     }
 
+    /// Returns a formatter for ON CONFLICT, which reads the existing row and the excluded row.
+    ExplainExpressions conflicting(Plan.Modify modify) {
+        return new ExplainExpressions(
+                catalog,
+                expression ->
+                        expression instanceof Expr.Slot slot
+                                ? (slot.input() == 0 ? quoted(modify.alias()) : "excluded")
+                                        + "."
+                                        + nameOrNumber(modify.table(), slot.column())
+                                : over().of(expression));
+    }
+
+    private static String nameOrNumber(Relation table, int position) {
+        return position < table.columns().size()
+                ? quoted(table.column(position + 1).name())
+                : number(position);
+    }
+
     private String written(Plan.Modify modify, int position) {
         var table = modify.table();
         if (position == Plan.Modify.actionOffset(table)) {

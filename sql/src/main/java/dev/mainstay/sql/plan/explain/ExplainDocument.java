@@ -31,6 +31,9 @@ final class ExplainDocument {
         if (options.hasSettings()) {
             top.put("Settings", summary.settings());
         }
+        if (options.isVerbose() && summary.queryId() != 0) {
+            top.put("Query Identifier", count(summary.queryId()));
+        }
         if (options.hasBuffers()) {
             top.put("Planning", buffers(ActualFigures.Usage.NONE));
         }
@@ -101,6 +104,11 @@ final class ExplainDocument {
             fields.put(label, sort.group(1));
             fields.put("Sort Space Used", new Raw(sort.group(3)));
             fields.put("Sort Space Type", sort.group(2));
+        } else if (label.equals("Tuples")) {
+            for (var action : List.of("Inserted", "Updated", "Deleted", "Skipped")) {
+                var count = Pattern.compile("(?i)" + action + "=(\\d+)").matcher(text);
+                fields.put("Tuples " + action, new Raw(count.find() ? count.group(1) : "0"));
+            }
         } else {
             fields.put(label, text.matches("\\d+") ? new Raw(text) : text);
         }

@@ -6,12 +6,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One node of EXPLAIN's output. A step for which PostgreSQL has no node is shown as part of the
 /// node below it.
 final class ExplainNode {
+
+    private static final Set<String> COUNTED_FILTERS =
+            Set.of("Filter", "Join Filter", "Conflict Filter");
 
     /// The node's heading, such as `Nested Loop Left Join`; for a scan without the table.
     final String title;
@@ -92,8 +96,7 @@ final class ExplainNode {
         details.forEach((label, value) -> {
             fields.put(label, value);
             var removed = "Rows Removed by " + label;
-            if ((label.equals("Filter") || label.equals("Join Filter"))
-                    && (showsZero || notes.containsKey(removed))) {
+            if (COUNTED_FILTERS.contains(label) && (showsZero || notes.containsKey(removed))) {
                 fields.put(removed, notes.getOrDefault(removed, "0"));
             }
         });

@@ -398,6 +398,9 @@ final class ExplainNodeBuilder {
             if (!indexes.isEmpty()) {
                 node.detail("Conflict Arbiter Indexes", indexes);
             }
+            if (conflict.condition() != null) {
+                node.detail("Conflict Filter", names.conflicting(plan).of(conflict.condition()));
+            }
         }
         node.children.add(build(plan.input()));
         return node;

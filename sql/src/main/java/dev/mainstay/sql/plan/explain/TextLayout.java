@@ -27,6 +27,9 @@ final class TextLayout {
                             .map(one -> one.getKey() + " = '" + one.getValue() + "'")
                             .toList());
         }
+        if (options.isVerbose() && summary.queryId() != 0) {
+            add(0, "Query Identifier", summary.queryId());
+        }
         if (options.hasSummary()) {
             lines.add(String.format(Locale.ROOT, "Planning Time: %.3f ms", summary.planning()));
         }

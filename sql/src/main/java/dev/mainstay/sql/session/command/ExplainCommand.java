@@ -36,7 +36,9 @@ final class ExplainCommand {
             context.cancellation.noteWriting();
         }
         var rows = new ArrayList<@Nullable Object[]>();
-        for (var line : context.engine().explain(statement, prepared, arguments, context.work())) {
+        long queryId = context.tracking.explainedId(compiled.source());
+        for (var line :
+                context.engine().explain(statement, queryId, prepared, arguments, context.work())) {
             rows.add(new @Nullable Object[] {line});
         }
         return RunningStatement.of(UtilityColumns.of(statement), rows.iterator(), "EXPLAIN");

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Switches the session's state for the duration of a function call: its settings, the current
@@ -26,10 +27,12 @@ final class RoutineSessionState implements CallEnvironment {
     private static final int DEEPEST = 1_000;
 
     private final SessionContext context;
+    private final FunctionTimes times;
     private int depth;
 
     RoutineSessionState(SessionContext context) {
         this.context = context;
+        times = new FunctionTimes(context);
     }
 
     @Override
@@ -75,7 +78,11 @@ final class RoutineSessionState implements CallEnvironment {
         try {
             boolean isVolatile = routine.volatility() == Volatility.VOLATILE;
             long change = context.catalog.lastChange(context.transaction());
-            var result = context.callNested(!isVolatile, () -> run(callee.options(), code));
+            Supplier<T> body = () -> run(callee.options(), code);
+            var result =
+                    context.callNested(
+                            !isVolatile,
+                            times.isTracked(routine) ? () -> times.measure(routine, body) : body);
             if (isVolatile) {
                 context.env.followCall(change);
             }

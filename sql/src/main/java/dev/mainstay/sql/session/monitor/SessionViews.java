@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -251,6 +252,11 @@ public final class SessionViews implements ServerRows {
         var waitType = CommitWait.EVENT.equals(session.waitsFor()) ? "IPC" : "Lock";
         row.put("wait_event_type", session.waitsFor() == null ? null : waitType);
         row.put("wait_event", session.waitsFor());
+        if (session.waitsFor() == null && session.otherWait() != null) {
+            row.put("wait_event_type", session.otherWait().type);
+            row.put("wait_event", session.otherWait().label);
+        }
+        row.put("query_id", session.queryId() == 0 ? null : session.queryId());
         row.put("query", session.query());
 
         return row;
@@ -317,18 +323,42 @@ public final class SessionViews implements ServerRows {
         return rows;
     }
 
+    @Override
+    public void resetDatabaseCounters() {
+        var row = totals(context.databaseOid);
+        row.put(RESET, context.env.statementMicros());
+        context.node.counters(context.databaseOid).atReset = row;
+    }
+
     /// Builds a row of `pg_stat_database` from this node's counters.
     private Map<String, @Nullable Object> database(PgDatabase database) {
-        var counters = context.node.counters(database.oid());
-        var times = context.node.times(database.oid());
-        var row = new HashMap<String, @Nullable Object>();
+        var atReset = context.node.counters(database.oid()).atReset;
+        var row = totals(database.oid());
+        row.replaceAll((column, now) -> difference(now, atReset.get(column)));
+        row.put(RESET, atReset.getOrDefault(RESET, started()));
         row.put("datid", Integer.toUnsignedLong(database.oid()));
         row.put("datname", database.name());
         row.put("numbackends", context.node.connectedTo(database.oid()).size());
+        return row;
+    }
+
+    private static @Nullable Object difference(@Nullable Object now, @Nullable Object before) {
+        if (now instanceof Long count && before instanceof Long old) {
+            return count - old;
+        }
+        return now instanceof Double time && before instanceof Double old
+                ? (Object) Math.max(0, time - old)
+                : now;
+    }
+
+    /// Returns the counters of `pg_stat_database` since the node started.
+    private Map<String, @Nullable Object> totals(int database) {
+        var counters = context.node.counters(database);
+        var times = context.node.times(database);
+        var row = new HashMap<String, @Nullable Object>();
         row.put("xact_commit", counters.commits.sum());
         row.put("xact_rollback", counters.rollbacks.sum());
-        var tables = context.engine().activity(database.oid());
-        row.put(RESET, started());
+        var tables = context.engine().activity(database);
         row.put("tup_returned", tables.total(Kind.READ) + tables.total(Kind.FETCHED));
         row.put("tup_fetched", tables.total(Kind.FETCHED));
         row.put("temp_files", counters.tempFiles.sum());
@@ -354,7 +384,7 @@ public final class SessionViews implements ServerRows {
                 "datname", database.name(),
                 "confl_tablespace", 0L,
                 "confl_lock", 0L,
-                "confl_snapshot", context.node.counters(database.oid()).oldSnapshots.sum(),
+                "confl_snapshot", Objects.requireNonNull(database(database).get("conflicts")),
                 "confl_bufferpin", 0L,
                 "confl_deadlock", 0L);
     }

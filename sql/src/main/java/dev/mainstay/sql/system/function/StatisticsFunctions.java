@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The `pg_stat_get_*` functions. PostgreSQL builds its statistics views from them; here most of
@@ -43,19 +44,22 @@ final class StatisticsFunctions {
         builtins.zero("pg_stat_clear_snapshot", _ -> "")
                 .zero("pg_stat_get_snapshot_timestamp", _ -> null)
                 .zero("pg_stat_force_next_flush", _ -> "")
-                .zero("pg_stat_reset", call -> reset(call, "pg_stat_reset", 0))
-                .one(
+                .zero("pg_stat_reset", StatisticsFunctions::resetDatabase);
+        for (var name :
+                List.of(
                         "pg_stat_reset_single_table_counters",
-                        (call, oid) ->
-                                reset(
-                                        call,
-                                        "pg_stat_reset_single_table_counters",
-                                        ((Number) Objects.requireNonNull(oid)).intValue()));
-        // Calls are not counted, as in PostgreSQL with `track_functions = none`.
-        for (var name : List.of("calls", "self_time", "total_time")) {
-            builtins.one("pg_stat_get_function_" + name, (_, _) -> null)
-                    .one("pg_stat_get_xact_function_" + name, (_, _) -> null);
+                        "pg_stat_reset_single_function_counters")) {
+            builtins.one(
+                    name,
+                    (call, oid) -> {
+                        checkMayReset(call, name);
+                        activity(call).reset(ResultValues.oid(oid));
+                        return "";
+                    });
         }
+        ofFunction(builtins, "calls", Kind.CALLS);
+        ofFunction(builtins, "total_time", Kind.TOTAL_NANOS);
+        ofFunction(builtins, "self_time", Kind.SELF_NANOS);
         registerOfTables(builtins);
         registerOfAutovacuum(builtins);
         WRITER.forEach((function, column) ->
@@ -76,6 +80,9 @@ final class StatisticsFunctions {
     /// Registers the functions for this node's counters of a table or index.
     private static void registerOfTables(Builtins builtins) {
         count(builtins, "numscans", Kind.SCANS);
+        builtins.one(
+                "pg_stat_get_lastscan",
+                (call, oid) -> activity(call).lastScan(ResultValues.oid(oid)));
         count(builtins, "tuples_inserted", Kind.INSERTED);
         count(builtins, "tuples_updated", Kind.UPDATED);
         count(builtins, "tuples_deleted", Kind.DELETED);
@@ -164,6 +171,30 @@ final class StatisticsFunctions {
                 });
     }
 
+    /// Registers the functions for a counter of `track_functions`, of the node and of the current
+    /// transaction.
+    private static void ofFunction(Builtins builtins, String name, Kind kind) {
+        builtins.one(
+                "pg_stat_get_function_" + name,
+                (call, oid) ->
+                        figure(kind, one -> activity(call).count(ResultValues.oid(oid), one)));
+        builtins.one(
+                "pg_stat_get_xact_function_" + name,
+                (call, oid) -> {
+                    var own = call.env().session().current().transaction().counts;
+                    return figure(kind, one -> own.count(ResultValues.oid(oid), one));
+                });
+    }
+
+    /// Returns a function's calls, or a time in milliseconds; null if no call was counted.
+    private static @Nullable Object figure(Kind kind, ToLongFunction<Kind> counters) {
+        long calls = counters.applyAsLong(Kind.CALLS);
+        if (calls == 0) {
+            return null;
+        }
+        return kind == Kind.CALLS ? (Object) calls : (Object) (counters.applyAsLong(kind) / 1e6);
+    }
+
     private static TableActivity activity(CallSite call) {
         return call.env().engine().activity();
     }
@@ -190,20 +221,17 @@ final class StatisticsFunctions {
         return column.equals("numbackends") ? (Object) 0 : null;
     }
 
-    /// Resets this node's counters of one relation or, with 0, of the current database.
-    private static Object reset(CallSite call, String function, int relation) {
+    private static void checkMayReset(CallSite call, String function) {
         if (!call.env().session().identity().isSuperuser()) {
             throw SqlErrors.denied("permission denied for function " + function);
         }
-        var activity = call.env().engine().activity();
-        if (relation != 0) {
-            activity.reset(relation);
-            return "";
-        }
-        for (var table : call.env().catalog().relations()) {
-            activity.reset(table.oid());
-            table.indexes().forEach(index -> activity.reset(index.oid()));
-        }
+    }
+
+    /// Resets this node's counters of the current database.
+    private static Object resetDatabase(CallSite call) {
+        checkMayReset(call, "pg_stat_reset");
+        activity(call).resetAll();
+        call.env().session().serverRows().resetDatabaseCounters();
         return "";
     }
 }
