@@ -144,7 +144,8 @@ final class PgConnection implements Runnable {
                 return;
             }
         } catch (SqlException e) {
-            ErrorMessage.fatal(out, e, client.encoding());
+            var ended = client.session(); if (ended != null) { ended.countFatal(e); }
+ErrorMessage.fatal(out, e, client.encoding());
             out.flush();
         }
         encryption.end();
