@@ -104,7 +104,8 @@ final class AutoExplainedRows implements Rows {
                                 ? Objects.requireNonNull(execution.statistics(step)).gather
                                 : isRunning ? ParallelPlanner.plan(step, execution) : null,
                 new Explain.Summary(
-                        settings, 0,
+                        settings,
+                        0,
                         0,
                         triggers != null && showsTriggers ? ExplainRun.times(triggers) : List.of(),
                         null,

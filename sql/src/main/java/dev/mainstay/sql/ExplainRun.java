@@ -69,7 +69,8 @@ final class ExplainRun {
                         null,
                         // Whether a step runs in parallel may depend on the parameters.
                         step -> options.isGeneric() ? null : ParallelPlanner.plan(step, execution),
-                        new Explain.Summary(settings(options, work), queryId, planning, List.of(), null, 0));
+                        new Explain.Summary(
+                                settings(options, work), queryId, planning, List.of(), null, 0));
             }
         }
         start = System.nanoTime();
@@ -91,7 +92,8 @@ final class ExplainRun {
                     options,
                     step -> StepMeasurements.of(execution.statistics(step)),
                     step -> Objects.requireNonNull(execution.statistics(step)).gather,
-                    new Explain.Summary(settings(options, work), queryId, planning, times, sent, running));
+                    new Explain.Summary(
+                            settings(options, work), queryId, planning, times, sent, running));
         }
     }
 

@@ -116,8 +116,10 @@ final class MessageLoop {
             if (isEnding.getAsBoolean()) {
                 throw ending();
             }
-            if (type == -1) { session.countAbandoned(); }
-if (type == SILENT || type == -1 || type == 'X') {
+            if (type == -1) {
+                session.countAbandoned();
+            }
+            if (type == SILENT || type == -1 || type == 'X') {
                 return type == SILENT;
             }
             handle(type);

@@ -144,8 +144,11 @@ final class PgConnection implements Runnable {
                 return;
             }
         } catch (SqlException e) {
-            var ended = client.session(); if (ended != null) { ended.countFatal(e); }
-ErrorMessage.fatal(out, e, client.encoding());
+            var ended = client.session();
+            if (ended != null) {
+                ended.countFatal(e);
+            }
+            ErrorMessage.fatal(out, e, client.encoding());
             out.flush();
         }
         encryption.end();

@@ -218,18 +218,23 @@ class MonitoringTest {
     }
 
     @Test
-void sessions_areCountedByHowTheyEnd() throws SQLException {
-try (var watcher = connect("watcher"); var idle = connect("idle"); var gone = connect("gone")) {
-connect("polite").close();
-rows(idle, "SET idle_session_timeout = 1");
-gone.abort(Runnable::run);
+    void sessions_areCountedByHowTheyEnd() throws SQLException {
+        try (var watcher = connect("watcher");
+                var idle = connect("idle");
+                var gone = connect("gone")) {
+            connect("polite").close();
+            rows(idle, "SET idle_session_timeout = 1");
+            gone.abort(Runnable::run);
 
-var counts = "SELECT sessions_abandoned, sessions_fatal, sessions_killed FROM pg_stat_database";
-Await.until("both ends are counted", () -> rows(watcher, counts).equals(List.of("1 1 0")));
-}
-}
+            var counts =
+                    "SELECT sessions_abandoned, sessions_fatal, sessions_killed FROM"
+                            + " pg_stat_database";
+            Await.until(
+                    "both ends are counted", () -> rows(watcher, counts).equals(List.of("1 1 0")));
+        }
+    }
 
-@Test
+    @Test
     void tables_areCounted() throws SQLException {
         try (var session = connect("one")) {
             rows(session, "CREATE TABLE t (a int PRIMARY KEY, b int)");

@@ -17,7 +17,9 @@ public final class DatabaseCounters {
     public final LongAdder deadlocks = new LongAdder();
     public final LongAdder oldSnapshots = new LongAdder();
     public final LongAdder sessions = new LongAdder();
-    public final LongAdder killedSessions = new LongAdder(); public final LongAdder abandonedSessions = new LongAdder(); public final LongAdder fatalSessions = new LongAdder();
+    public final LongAdder killedSessions = new LongAdder();
+    public final LongAdder abandonedSessions = new LongAdder();
+    public final LongAdder fatalSessions = new LongAdder();
 
     /// The row of `pg_stat_database` at the last `pg_stat_reset()`, which the view subtracts,
     /// because metrics need counters that never decrease. Volatile: any session writes it.

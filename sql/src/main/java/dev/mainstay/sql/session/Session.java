@@ -267,12 +267,18 @@ public final class Session implements AutoCloseable {
     }
 
     /// Counts that the client has left without a Terminate message.
-public void countAbandoned() { context.counters.abandonedSessions.increment(); }
+    public void countAbandoned() {
+        context.counters.abandonedSessions.increment();
+    }
 
-/// Counts that an error has ended the session. A termination is counted where it is requested.
-public void countFatal(SqlException error) { if (error.state() != SqlState.ADMIN_SHUTDOWN) { context.counters.fatalSessions.increment(); } }
+    /// Counts that an error has ended the session. A termination is counted where it is requested.
+    public void countFatal(SqlException error) {
+        if (error.state() != SqlState.ADMIN_SHUTDOWN) {
+            context.counters.fatalSessions.increment();
+        }
+    }
 
-/// Keeps cancel requests from now until the session waits for its client again.
+    /// Keeps cancel requests from now until the session waits for its client again.
     public void beginMessage() {
         context.cancellation.beginWork();
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Builds `ha.load_history`, `ha.load_by_minute` and `ha.index_scans`, and copies the samples of
@@ -92,7 +93,11 @@ public final class LoadViews {
     /// one without an index that says since when it counts.
     static List<Map<String, @Nullable Object>> indexScans(Sessions sessions, int database) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        rows.add(Map.of("since", sessions.startMicros()));
+        Object since =
+                Objects.requireNonNullElse(
+                        sessions.counters(database).atReset.get("stats_reset"),
+                        sessions.startMicros());
+        rows.add(Map.of("since", since));
         if (sessions.currentCatalog().database(database) == null) {
             return rows;
         }
@@ -103,9 +108,12 @@ public final class LoadViews {
                 if (scans > 0) {
                     rows.add(
                             Map.of(
-                                    "indexrelid", Integer.toUnsignedLong(index.oid()),
-                                    "idx_scan", scans,
-                                    "since", sessions.startMicros()));
+                                    "indexrelid",
+                                    Integer.toUnsignedLong(index.oid()),
+                                    "idx_scan",
+                                    scans,
+                                    "since",
+                                    since));
                 }
             }
         }

@@ -372,7 +372,9 @@ public final class SessionViews implements ServerRows {
         row.put("active_time", times.active / MILLI);
         row.put("idle_in_transaction_time", times.idleInTransaction / MILLI);
         row.put("sessions", counters.sessions.sum());
-        row.put("sessions_abandoned", counters.abandonedSessions.sum()); row.put("sessions_fatal", counters.fatalSessions.sum()); row.put("sessions_killed", counters.killedSessions.sum());
+        row.put("sessions_abandoned", counters.abandonedSessions.sum());
+        row.put("sessions_fatal", counters.fatalSessions.sum());
+        row.put("sessions_killed", counters.killedSessions.sum());
         return row;
     }
 
