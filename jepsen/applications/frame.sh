@@ -64,6 +64,7 @@ dumped() {
 
 as_superuser -c "create role $PGUSER login password '$PGPASSWORD'" \
   -c "create database $PGDATABASE owner $PGUSER" -c "create database ${PGDATABASE}_copy"
+shows "^$version\." sql -c 'show server_version'
 
 # shellcheck source=/dev/null
 . "$here/scenario.sh"

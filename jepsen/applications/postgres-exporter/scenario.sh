@@ -4,7 +4,7 @@ sql -c 'create table visits as select generate_series(1, 100) as id'
 DATA_SOURCE_NAME="$DATABASE_URL?sslmode=disable" \
   serve prometheus-postgres-exporter --web.listen-address 127.0.0.1:9187 2>exporter.log
 eventually curl -fsS -o metrics http://127.0.0.1:9187/metrics
-for metric in 'pg_up 1' 'pg_exporter_last_scrape_error 0' 'pg_static.*short_version="15' \
+for metric in 'pg_up 1' 'pg_exporter_last_scrape_error 0' "pg_static.*short_version=.$version" \
   'pg_settings_max_connections.* [1-9]' "pg_database_size_bytes.*$PGDATABASE" pg_locks_count \
   "pg_stat_database_xact_commit.*$PGDATABASE" pg_stat_activity_count pg_stat_bgwriter_ pg_stat_archiver_; do
   shows "^$metric" cat metrics
