@@ -12,7 +12,7 @@ for line, wanted in {
     "select name from customers": "Ann",
     r"\d orders": "orders_customer_id_fkey",
     r"\d+ customers": "customers_name_key",
-    r"\d+ totals": "GROUP BY orders.customer_id",
+    r"\d+ totals": "GROUP BY orders.customer_id" if os.environ["version"] == "15" else "GROUP BY customer_id",
     r"\dt+": "What was bought",
     r"\di+": "orders_pkey",
     r"\dv": "totals",
