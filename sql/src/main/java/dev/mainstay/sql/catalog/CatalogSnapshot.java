@@ -339,6 +339,13 @@ public final class CatalogSnapshot implements CatalogView {
     }
 
     @Override
+    public String listedName(PgType type) {
+        return type.isArray() && hasShape18()
+                ? read(CatalogLookup.TYPE, type.oid()).types.nameAt18(type)
+                : type.name();
+    }
+
+    @Override
     public Collection<PgType> types() {
         return read(CatalogLookup.TYPE_KINDS).types.all();
     }

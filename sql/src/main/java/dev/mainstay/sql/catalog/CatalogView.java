@@ -120,6 +120,10 @@ public interface CatalogView {
 
     Collection<PgType> types();
 
+    /// Returns a type's name in `pg_type`. The shapes differ only for an array type whose usual
+    /// name is taken.
+    String listedName(PgType type);
+
     /// Returns the relation whose row type is this type, or this domain's base type; else null.
     default @Nullable Relation relationOfType(int oid) {
         var type = type(oid);

@@ -50,7 +50,11 @@ final class UserTypes {
     private PersistentMap<Name, Named> irregular = new PersistentMap<>();
 
     /// The array types whose names are not simply an underscore and their element's name.
-    private record ArrayNames(Map<Integer, Name> names, Map<Name, Integer> oids) {}
+    ///
+    /// @param namesAt18 the names that `pg_type` shows in the shape of 18
+    /// @param oids by the names of both shapes, so that a name means the same in every session
+    private record ArrayNames(
+            Map<Integer, Name> names, Map<Integer, Name> namesAt18, Map<Name, Integer> oids) {}
 
     /// Volatile: computed by the first session that needs it.
     private volatile @Nullable ArrayNames arrayNames;
@@ -118,7 +122,7 @@ final class UserTypes {
             }
         }
         competing.remove(0);
-        known = new ArrayNames(new HashMap<>(), new HashMap<>());
+        known = new ArrayNames(new HashMap<>(), new HashMap<>(), new HashMap<>());
         for (var named : competing.values()) {
             var name = arrayName(named.name);
             for (int i = 0;
@@ -129,8 +133,36 @@ final class UserTypes {
             known.names.put(named.array, name);
             known.oids.put(name, named.array);
         }
+        for (var named : competing.values()) {
+            var name = numberedName(named, known.oids);
+            known.namesAt18.put(named.array, name);
+            known.oids.put(name, named.array);
+        }
         arrayNames = known;
         return known;
+    }
+
+    /// Names an array type as PostgreSQL does since 16, which appends a number to a name that is
+    /// taken. An array type that yields to a newer type gets one more underscore first.
+    private Name numberedName(Named named, Map<Name, Integer> taken) {
+        var usual = arrayName(named.name);
+        var rival = byName.get(usual);
+        var stem = rival != null && rival.oid > named.oid ? usual : named.name;
+        var name = arrayName(stem);
+        for (int i = 1; ; i++) {
+            boolean isFree = byName.get(name) == null && element(name) == null;
+            var owner = taken.get(name);
+            if (owner == null ? isFree : owner == named.array) {
+                return name;
+            }
+            name = new Name(name.namespace(), DefaultNames.join("", stem.name(), "" + i));
+        }
+    }
+
+    /// Returns the name that a type has in `pg_type` in the shape of 18.
+    String nameAt18(PgType type) {
+        var name = arrayNames().namesAt18.get(type.oid());
+        return name == null ? type.name() : name.name();
     }
 
     private static Name arrayName(Name element) {
@@ -208,6 +240,9 @@ final class UserTypes {
             return;
         }
         found.addAll(List.of(oid, source(oid, named).name, named.object));
+        if (oid == named.array) {
+            found.add(arrayNames().namesAt18.getOrDefault(oid, named.name));
+        }
         if (named.object instanceof UserType type) {
             addDefinitions(type.base(), found, seen);
         } else if (named.object instanceof Relation relation) {

@@ -59,7 +59,8 @@ final class TypeTables {
             return;
         }
         for (var type : named(request)) {
-            if (Types.of(type.oid()) == null && request.wants(NAME, type.name())) {
+            if (Types.of(type.oid()) == null
+                    && request.wants(NAME, request.catalog().listedName(type))) {
                 type(request, type);
             }
         }
@@ -85,7 +86,7 @@ final class TypeTables {
         var cells =
                 new SystemRowBuilder(32)
                         .oid(type.oid())
-                        .text(type.name())
+                        .text(catalog.listedName(type))
                         .oid(type.namespace())
                         .oid(owner(catalog, type))
                         .int2(type.length())
