@@ -264,7 +264,11 @@ public final class SqlEngine implements Engine {
         if (variables != null) {
             return routinePlans.plan(source, types, variables, work);
         }
-        boolean mayShare = source.use() == StatementSource.Use.UNNAMED && types.isEmpty();
+        // A shared plan has parameters in place of constants, which auto_explain would show.
+        boolean mayShare =
+                source.use() == StatementSource.Use.UNNAMED
+                        && types.isEmpty()
+                        && work.settings().logs().explainMinDuration < 0;
         var template = mayShare ? StatementTemplate.of(source) : null;
         if (template != null) {
             var shared = sharedPlans.find(template, work, () -> ownPlan(source, types, work));

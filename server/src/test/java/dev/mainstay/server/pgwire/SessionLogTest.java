@@ -120,6 +120,22 @@ class SessionLogTest {
     }
 
     @Test
+    void alterSystem_appliesToTheNextStatement() throws SQLException {
+        try (var connection = connect("")) {
+            run(
+                    connection,
+                    "alter system set log_statement = 'all'",
+                    "select 1",
+                    "alter system reset log_statement",
+                    "select 2");
+            assertThat(logged())
+                    .containsExactly(
+                            "LOG:  statement: select 1",
+                            "LOG:  statement: alter system reset log_statement");
+        }
+    }
+
+    @Test
     void durations_areLoggedWithParameters() throws SQLException {
         try (var connection = connect("");
                 var select = connection.prepareStatement("select ?::text, 1 / ?")) {
@@ -317,6 +333,9 @@ class SessionLogTest {
             run(connection, "do $$declare n int; begin select k into n from t; end$$");
             assertThat(logged().get(4)).isEqualTo("\t{");
             assertThat(logged().get(5)).startsWith("\t  \"Query Text\": \"select k");
+
+            run(connection, "update t set v = 'a' where k = 8", "update t set v = 'b' where k = 9");
+            assertThat(logged()).anyMatch(line -> line.contains("(k = 9)"));
         }
     }
 

@@ -238,6 +238,20 @@ public final class Session implements AutoCloseable {
         if (isWriting) {
             log.finish("commit", null, null, began);
         }
+        if (context.hasAlteredSystem) {
+            context.hasAlteredSystem = false;
+            loadSystemValues();
+        }
+    }
+
+    /// Makes the values of ALTER SYSTEM known at once, because the next statement is logged before
+    /// it reads the catalog.
+    private void loadSystemValues() {
+        try {
+            var _ = context.node.currentCatalog();
+        } catch (SqlException _) {
+            // The commit has succeeded, and the next statement loads the values.
+        }
     }
 
     /// Handles an error: rolls back an implicit transaction, or marks the block as failed. Returns

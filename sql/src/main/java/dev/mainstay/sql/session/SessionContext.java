@@ -91,6 +91,9 @@ public final class SessionContext {
     /// query as a transaction block.
     public boolean isInMultiStatementQuery;
 
+    /// Whether ALTER SYSTEM has run since the last Sync or simple Query.
+    public boolean hasAlteredSystem;
+
     /// See [SessionBackend#queryText]. An idle session drops the text, which may be large.
     @Nullable String queryText;
 

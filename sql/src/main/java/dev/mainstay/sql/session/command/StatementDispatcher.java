@@ -285,6 +285,7 @@ public final class StatementDispatcher implements Dispatcher {
             case SessionStmt.ReindexStmt _, SessionStmt.ClusterStmt _ -> define(compiled);
             case SessionStmt.AlterSystemStmt _ -> {
                 context.checkAlone("ALTER SYSTEM");
+                context.hasAlteredSystem = true;
                 yield define(compiled);
             }
         };
