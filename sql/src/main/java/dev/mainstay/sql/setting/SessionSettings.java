@@ -372,6 +372,10 @@ public final class SessionSettings {
             reportedChanges = changes;
             reportsCommits = isOn("ha.report_commit_lsn");
             SettingList.REPORTED.forEach(name -> report(name, client));
+            // A client that has been told a value relies on hearing of every change.
+            if (version() == ServerVersion.V18 || reported.containsKey("search_path")) {
+                SettingList.REPORTED_IN_18.forEach(name -> report(name, client));
+            }
             if (role != null && !role.equals(reported.get("in_hot_standby"))) {
                 // PostgreSQL never reports this setting, so it is sent only when the node's role
                 // changes, with the value that the next transaction will have.

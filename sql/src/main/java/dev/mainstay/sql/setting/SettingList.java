@@ -34,6 +34,9 @@ public final class SettingList {
                     "standard_conforming_strings",
                     "TimeZone");
 
+    /// The settings that PostgreSQL 18 reports too. Drivers and pools cache by `search_path`.
+    static final List<String> REPORTED_IN_18 = List.of("scram_iterations", "search_path");
+
     /// Values in which Mainstay differs from the PostgreSQL server that the seed data was taken
     /// from.
     private static final Map<String, String> OWN =

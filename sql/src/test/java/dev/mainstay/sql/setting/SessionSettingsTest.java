@@ -151,4 +151,18 @@ class SessionSettingsTest {
         settings.report((name, value) -> seen.add(name + "=" + value));
         assertThat(seen).containsExactly("TimeZone=Europe/Berlin");
     }
+
+    @Test
+    void report_includesTheSearchPath_onceTheVersionHasBeen18() {
+        var seen = new ArrayList<String>();
+        settings.report((_, _) -> {});
+        settings.set("search_path", "a", false);
+        settings.set("ha.postgres_version", "18", false);
+        settings.report((name, value) -> seen.add(name + "=" + value));
+        assertThat(seen).contains("scram_iterations=4096", "search_path=a");
+        settings.set("ha.postgres_version", "15", false);
+        settings.set("search_path", "b", false);
+        settings.report((name, value) -> seen.add(name + "=" + value));
+        assertThat(seen).endsWith("search_path=b");
+    }
 }
