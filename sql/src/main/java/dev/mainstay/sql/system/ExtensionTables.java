@@ -97,13 +97,20 @@ final class ExtensionTables {
                                 grant.grantee() == 0 || catalog.role(grant.grantee()) != null)
                         .filter(grant -> catalog.role(grant.grantor()) != null)
                         .toList();
+        var table =
+                acl.catalog() == BuiltInObjects.CLASS_RELATION
+                        ? catalog.relation(acl.object())
+                        : null;
         request.add(
                 new SystemRowBuilder(5)
                         .oid(acl.object())
                         .oid(acl.catalog())
                         .int4(acl.column())
                         .letter('e')
-                        .value(AclItems.array(grants, catalog)));
+                        .value(
+                                table == null
+                                        ? AclItems.array(grants, catalog)
+                                        : AclItems.array(grants, table.owner(), catalog)));
     }
 
     private static void initialPrivileges(
