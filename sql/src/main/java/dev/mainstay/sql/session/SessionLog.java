@@ -205,11 +205,11 @@ public final class SessionLog {
     private void write(LogRecord.Kind kind, LogEntry entry) {
         var settings = published;
         if (settings != null && isLogged()) {
-            context.node.log.write(settings, prefix(settings), kind, entry);
+            context.node.log.write(settings, prefix(), kind, entry);
         }
     }
 
-    private LogPrefix prefix(LogSettings settings) {
+    private LogPrefix prefix() {
         var login = context.login;
         var transaction = context.block.begun();
         var running = source;
@@ -224,9 +224,7 @@ public final class SessionLog {
                 start,
                 running == null ? "idle" : CommandTag.of(running.statement()),
                 transaction == null ? 0 : transaction.number(),
-                running == null || settings.linePrefix.indexOf('Q') < 0
-                        ? 0
-                        : context.engine().fingerprint(running).id(),
+                context.tracking.queryId(),
                 lines::incrementAndGet);
     }
 }
