@@ -227,10 +227,17 @@ class MonitoringTest {
             gone.abort(Runnable::run);
 
             var counts =
-                    "SELECT sessions_abandoned, sessions_fatal, sessions_killed FROM"
-                            + " pg_stat_database";
+                    """
+                    SELECT sessions_abandoned, sessions_fatal, sessions_killed
+                    FROM pg_stat_database WHERE datname = current_database()
+                    """;
             Await.until(
-                    "both ends are counted", () -> rows(watcher, counts).equals(List.of("1 1 0")));
+                    "both ends are counted",
+                    () ->
+                            rows(watcher, counts + "AND sessions_abandoned + sessions_fatal > 1")
+                                            .size()
+                                    == 1);
+            assertThat(rows(watcher, counts)).containsExactly("1 1 0");
         }
     }
 
