@@ -258,6 +258,20 @@ class JdbcTest {
         }
     }
 
+    @Test
+    void copy_readsAMaterializedView_onceItIsPopulated() throws SQLException, IOException {
+        try (var connection = connect()) {
+            run(connection, "create materialized view stored as select 1 as n with no data");
+            var copy = connection.unwrap(PGConnection.class).getCopyAPI();
+            var out = new StringWriter();
+            assertThatThrownBy(() -> copy.copyOut("copy stored to stdout", out))
+                    .hasMessageContaining("unpopulated materialized view");
+            run(connection, "refresh materialized view stored");
+            copy.copyOut("copy stored to stdout", out);
+            assertThat(out).hasToString("1\n");
+        }
+    }
+
     /// PostgreSQL has no binary format for `aclitem`, but release 0.3 had one.
     @Test
     void anAclItem_isCopiedInBinary_withTheNamesOfItsRoles() throws SQLException, IOException {

@@ -2,14 +2,18 @@ package dev.mainstay.sql.function.extension;
 
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.text;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Ascii;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.commons.codec.language.DoubleMetaphone;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of `fuzzystrmatch`: edit distances, Soundex and [Metaphone].
+/// The functions of `fuzzystrmatch`: edit distances, Soundex, [Metaphone] and Double Metaphone.
 public final class FuzzyMatchFunctions {
 
     private static final int CHARACTERS_MAX = 255;
@@ -17,6 +21,9 @@ public final class FuzzyMatchFunctions {
 
     /// The Soundex digit of each letter from A to Z. A letter with 0 is not written.
     private static final String SOUNDEX_DIGITS = "01230120022455012623010202";
+
+    private static final Pattern OUTER_BLANK = Pattern.compile("^[\\x00- ]|(?<=[\\x00- ])\\z");
+    private static final Pattern INNER_GIER = Pattern.compile("(?is)(?<=.)GIE(?=R[^ ])");
 
     private record Costs(int insertion, int deletion, int substitution) {
         static final Costs UNIT = new Costs(1, 1, 1);
@@ -37,7 +44,20 @@ public final class FuzzyMatchFunctions {
                         (_, a) -> distance(a, Costs.of(a), int4(a[5])))
                 .one("soundex", (_, a) -> soundex(text(a)))
                 .two("difference", (_, a, b) -> agreement(soundex(text(a)), soundex(text(b))))
-                .two("metaphone", (_, a, b) -> Metaphone.of(text(a), int4(b)));
+                .two("metaphone", (_, a, b) -> Metaphone.of(text(a), int4(b)))
+                .one("dmetaphone", (_, a) -> doubleMetaphone(text(a), false))
+                .one("dmetaphone_alt", (_, a) -> doubleMetaphone(text(a), true));
+    }
+
+    /// Adapts the text where the library's rules differ from PostgreSQL's, which sees bytes, keeps
+    /// outer blanks, and reads "gier" as French only at the end of a word.
+    private static String doubleMetaphone(String text, boolean isAlternate) {
+        var word = new String(text.getBytes(UTF_8), US_ASCII);
+        word = OUTER_BLANK.matcher(word).replaceAll("?");
+        word = INNER_GIER.matcher(word).replaceAll("GIA");
+        var code = new DoubleMetaphone().doubleMetaphone(word, isAlternate);
+        // The library writes a final J that is silent as a blank.
+        return code == null ? "" : code.strip();
     }
 
     /// Returns the cost of editing the first argument into the second.

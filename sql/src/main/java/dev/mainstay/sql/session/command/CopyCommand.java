@@ -19,6 +19,7 @@ import dev.mainstay.sql.copy.CopyWriter;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.service.Progress;
@@ -230,12 +231,17 @@ final class CopyCommand {
     }
 
     private static void checkOrigin(Relation table) {
+        if (table.kind() == RelationKind.MATERIALIZED_VIEW && !table.isPopulated()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot copy from unpopulated materialized view \"%s\""
+                                    .formatted(table.name()))
+                    .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+        }
         var error =
                 switch (table.kind()) {
-                    case TABLE -> null;
+                    case TABLE, MATERIALIZED_VIEW -> null;
                     case VIEW -> wrongKind("cannot copy from view", table);
-                    case MATERIALIZED_VIEW ->
-                            wrongKind("cannot copy from materialized view", table);
                     case PARTITIONED_TABLE ->
                             wrongKind("cannot copy from partitioned table", table);
                     case SEQUENCE -> wrongKind("cannot copy from sequence", table);
