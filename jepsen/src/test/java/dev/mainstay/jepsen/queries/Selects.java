@@ -63,10 +63,13 @@ final class Selects {
         var outputs = new ArrayList<>(outputs(scope, types));
         var alias = dice.pick(source.identity()).sql();
         if (types.isEmpty() && alias.matches("a\\d+\\.\\w+") && dice.percent(15)) {
-            var wholeRow =
-                    Grammar.pick(dice, "whole row")
-                            .replace("‹›", alias.substring(0, alias.indexOf('.')));
-            outputs.add(new Column(wholeRow, SqlType.TEXT));
+            var name = alias.substring(0, alias.indexOf('.'));
+            var wholeRow = Grammar.pick(dice, "whole row").replace("‹›", name);
+            // An outer join makes the whole row of a join's alias NULL in PostgreSQL 18, and a row
+            // of nulls in 15. Mainstay follows 15, and the run against 15 checks that.
+            if (!dice.hasNewerForms() || !source.sql().contains("using (o0)) " + name)) {
+                outputs.add(new Column(wholeRow, SqlType.TEXT));
+            }
         }
         if (depth > 0 && types.isEmpty() && dice.percent(30)) {
             var type = dice.pick(scope).type();

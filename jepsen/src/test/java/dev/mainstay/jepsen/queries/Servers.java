@@ -147,7 +147,7 @@ final class Servers implements AutoCloseable {
         var ours = actual.error().getOrDefault('M', "");
         if (isPostgres18) {
             return theirs.equals("null value not allowed for object key")
-                    && ours.equals("field name must not be null");
+                    && ours.matches("field name must not be null|argument \\d+ cannot be null");
         }
         // PostgreSQL 15 lets the difference of distant timestamps wrap around.
         if (theirs.isEmpty() && ours.equals("interval out of range")) {
