@@ -146,16 +146,23 @@ final class PolicyRound {
         }
     }
 
-    /// Returns DDL that changes which rows a role may see.
+    /// Returns DDL that changes which rows a role may see. Without this option, a later ALTER ROLE
+    /// NOINHERIT changes the membership in PostgreSQL 15 and in Mainstay, but not in PostgreSQL 18.
+    private String inheritOption() {
+        return servers.isPostgres18() ? " with inherit " + dice.oneOf("true", "true", "false") : "";
+    }
+
     private String change() {
         var table = dice.oneOf("a", "b");
         var member = dice.oneOf("rq_ann", "rq_bob");
         return "reset role; "
                 + switch (dice.below(14)) {
                     case 0 ->
-                            "grant %s to %s"
+                            "grant %s to %s%s"
                                     .formatted(
-                                            dice.oneOf("rq_team", "rq_team", "rq_owner"), member);
+                                            dice.oneOf("rq_team", "rq_team", "rq_owner"),
+                                            member,
+                                            inheritOption());
                     case 1 ->
                             "alter role %s %s"
                                     .formatted(
