@@ -310,7 +310,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     /// Campaigns after the leader's process has exited. Followers start at staggered times, so that
     /// the first is elected before the next begins. Retries in case the others had not noticed yet.
     void campaignAfter(MemberId dead) {
-        LOG.info("the process of {} has ended, which led", dead);
+        LOG.info("the process of the leader {} has ended", dead);
         LockSupport.parkNanos((long) (turn() * TURN_NANOS));
         for (int round = 0; round < ROUNDS && !isClosing && isLeaderless(dead); round++) {
             synchronized (division) {
