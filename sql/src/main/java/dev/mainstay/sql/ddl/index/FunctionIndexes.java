@@ -15,7 +15,6 @@ import dev.mainstay.sql.ddl.DdlRunner;
 import dev.mainstay.sql.ddl.DdlStatement;
 import dev.mainstay.sql.ddl.RelationDraft;
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -31,14 +30,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Deals with the indexes that call a function whose results may have changed. As in PostgreSQL,
-/// the rebuild is left to the user, who gets a warning. Only an index without records is rebuilt at
-/// once, because its writers find a row's old entries by calling the function.
+/// Rebuilds the indexes that call a function whose results may have changed. PostgreSQL leaves that
+/// to the user, but migrations that were written for release 0.3 rely on the rebuild.
 public final class FunctionIndexes {
-
-    /// Bad values, duplicate keys, and errors in the function's body.
-    private static final Set<String> BODY_ERROR_CLASSES =
-            Set.of("0A", "21", "22", "23", "2F", "42", "P0");
 
     private final DdlStatement ddl;
 
@@ -66,7 +60,7 @@ public final class FunctionIndexes {
                 if (table.references().stream()
                         .anyMatch(
                                 use -> use.dependent() == index.oid() && isCallOf(use, changed))) {
-                    warnOrRebuild(table(oid), index);
+                    rebuildOrInvalidate(table(oid), index);
                 }
             }
         }
@@ -115,23 +109,6 @@ public final class FunctionIndexes {
                         || table.namespace() == ddl.context.catalog().temporaryNamespace());
     }
 
-    private void warnOrRebuild(Relation table, Index index) {
-        if (index.hasRecords()) {
-            ddl.queueNotice(
-                    new Notice(
-                            Notice.Severity.WARNING,
-                            new SqlException(
-                                            SqlState.WARNING,
-                                            "index \"%s\" calls the changed function"
-                                                    .formatted(index.name()))
-                                    .withHint(
-                                            "If the function's results have changed, run"
-                                                    + " REINDEX.")));
-        } else {
-            rebuildOrInvalidate(table, index);
-        }
-    }
-
     private void rebuildOrInvalidate(Relation table, Index index) {
         var failure = ddl.failedRebuilds.get(index.oid());
         if (failure != null) {
@@ -141,9 +118,7 @@ public final class FunctionIndexes {
         try {
             new Reindex(ddl).run(table, List.of(index));
         } catch (SqlException e) {
-            throw BODY_ERROR_CLASSES.contains(e.state().code().substring(0, 2))
-                    ? new DdlRunner.RebuildFailure(index.oid(), e)
-                    : e;
+            throw e.isOfSessionOrNode() ? e : new DdlRunner.RebuildFailure(index.oid(), e);
         }
         ddl.notice(
                 "rebuilt index \"%s\", which calls the changed function".formatted(index.name()));
