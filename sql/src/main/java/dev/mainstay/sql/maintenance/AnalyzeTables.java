@@ -16,7 +16,6 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.ObjectErrors;
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -54,24 +53,6 @@ public final class AnalyzeTables {
 
     private static final Plan.Cost NO_COST = new Plan.Cost(0, 0, 0, 0);
 
-    private static final List<String> OFF = List.of("off", "false", "0");
-
-    private static final Set<String> SHARED_OPTIONS =
-            Set.of("verbose", "skip_locked", "buffer_usage_limit");
-    private static final Set<String> VACUUM_OPTIONS =
-            Set.of(
-                    "analyze",
-                    "freeze",
-                    "full",
-                    "disable_page_skipping",
-                    "index_cleanup",
-                    "process_main",
-                    "process_toast",
-                    "truncate",
-                    "parallel",
-                    "skip_database_stats",
-                    "only_database_stats");
-
     /// A larger table is sampled instead of scanned, and its number of rows is an estimate.
     private static final long SCANNED_BYTES_MAX = 32 << 20;
 
@@ -93,42 +74,18 @@ public final class AnalyzeTables {
         this.upkeep = new ReindexAndCluster(work.env(), work.transaction());
     }
 
-    private static boolean isOn(VacuumStmt statement, String name) {
-        return statement.options().stream()
-                .anyMatch(option ->
-                        option.defname().equals(name)
-                                && !OFF.contains(String.valueOf(option.text())));
-    }
-
-    private static void checkOptions(VacuumStmt statement) {
-        for (var option : statement.options()) {
-            var name = option.defname();
-            if (!SHARED_OPTIONS.contains(name)
-                    && !(statement.isVacuumcmd() && VACUUM_OPTIONS.contains(name))) {
-                throw SqlErrors.syntax(
-                                "unrecognized %s option \"%s\""
-                                        .formatted(
-                                                statement.isVacuumcmd() ? "VACUUM" : "ANALYZE",
-                                                name))
-                        .at(option.location() + 1);
-            }
-        }
-        if (isOn(statement, "only_database_stats") && !statement.rels().isEmpty()) {
-            throw SqlErrors.notSupported(
-                    "ONLY_DATABASE_STATS cannot be specified with a list of tables");
-        }
-    }
-
     /// Locks the tables, and removes from the list those that SKIP_LOCKED skips.
     private void lock(List<Relation> tables, VacuumStmt statement) {
         var locked =
                 Set.copyOf(
                         upkeep.lock(
                                 tables,
-                                isOn(statement, "full")
+                                VacuumOptions.isOn(statement, "full")
                                         ? TableLockMode.ACCESS_EXCLUSIVE
                                         : TableLockMode.SHARE_UPDATE_EXCLUSIVE,
-                                isOn(statement, "skip_locked") ? LockWait.NEVER : LockWait.BLOCK));
+                                VacuumOptions.isOn(statement, "skip_locked")
+                                        ? LockWait.NEVER
+                                        : LockWait.BLOCK));
         for (var table : tables) {
             if (!locked.contains(table)
                     && statement.rels().stream()
@@ -147,11 +104,11 @@ public final class AnalyzeTables {
     /// @param find resolves a relation's name Returns the tables whose indexes VACUUM FULL still
     ///   has to rebuild.
     public List<Relation> run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
-        boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
+        boolean isWanted = !statement.isVacuumcmd() || VacuumOptions.isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
         var tables = new ArrayList<Relation>();
-        checkOptions(statement);
-        if (statement.rels().isEmpty() && !isOn(statement, "only_database_stats")) {
+        VacuumOptions.check(statement, work.env()::sendNotice);
+        if (statement.rels().isEmpty() && !VacuumOptions.isOnlyDatabaseStats(statement)) {
             for (var relation : work.env().catalog().relations()) {
                 if (isStored(relation) && isOwn(relation, what)) {
                     tables.add(relation);
@@ -192,7 +149,7 @@ public final class AnalyzeTables {
             analyze(tables);
         }
         return tables.stream()
-                .filter(table -> isOn(statement, "full"))
+                .filter(table -> VacuumOptions.isOn(statement, "full"))
                 .filter(table -> table.indexes().stream().anyMatch(Index::isComputed))
                 .toList();
     }

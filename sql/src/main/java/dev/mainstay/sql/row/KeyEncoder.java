@@ -227,7 +227,8 @@ public interface KeyEncoder {
     /// Writes days and microseconds, since their sum needs more than 64 bits. A month counts 30
     /// days and a day 24 hours, as in the type's comparison.
     private static void interval(KeyBuilder sink, Interval interval) {
-        long days = interval.months() * 30L + interval.days();
+        // An infinity lies one day beyond the finite interval with the same fields.
+        long days = interval.months() * 30L + interval.days() + interval.infinitySign();
         days += Math.floorDiv(interval.micros(), MICROS_PER_DAY);
         sink.int8(days ^ Long.MIN_VALUE);
         sink.int8(Math.floorMod(interval.micros(), MICROS_PER_DAY));

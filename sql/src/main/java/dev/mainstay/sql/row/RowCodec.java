@@ -1,5 +1,6 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgType;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///   `xmin` in four bytes;
 /// - the number of columns as a varint. Columns that were added later read as their missing value;
 /// - the null bitmap, lowest bit first;
-/// - the fixed-size columns, which take their space even when NULL;
+/// - the fixed-size columns, which take their space even when NULL. Every bit pattern of that space
+///   is a finite interval, so an infinite one has the null bit, and its sign in the first byte;
 /// - the other columns, unless NULL: a varint length and the bytes. In format 2 the varint is twice
 ///   the length, plus 1 if the bytes are a [LargeValue.Reference].
 ///
@@ -124,6 +126,9 @@ public final class RowCodec implements RowFormat {
             var value = row[i];
             if (value == null) {
                 bytes[at + (i >> 3)] |= (byte) (1 << (i & 7));
+            } else if (widths[i] > 0 && value instanceof Interval span && !span.isFinite()) {
+                bytes[at + (i >> 3)] |= (byte) (1 << (i & 7));
+                bytes[begin + offsets[i]] = (byte) span.infinitySign();
             } else if (widths[i] > 0) {
                 forms[i].write(bytes, begin + offsets[i], value);
             } else {
@@ -143,10 +148,10 @@ public final class RowCodec implements RowFormat {
             return missing[column];
         }
         int bits = offset + 1 + varintBytes(count);
-        if (isNull(bytes, bits, column)) {
-            return null;
-        }
         int begin = bits + (count + 7) / 8;
+        if (isNull(bytes, bits, column)) {
+            return nullOrInfinity(bytes, begin, column);
+        }
         int width = widths[column];
         if (width > 0) {
             int from = begin + offsets[column];
@@ -162,6 +167,12 @@ public final class RowCodec implements RowFormat {
         }
         int header = readVarint(bytes, at);
         return read(forms[column], bytes, at + varintBytes(header), header, flagBits, chunks);
+    }
+
+    /// Reads a column whose null bit is set.
+    private @Nullable Interval nullOrInfinity(byte[] bytes, int begin, int column) {
+        int sign = widths[column] == 0 ? 0 : bytes[begin + offsets[column]];
+        return sign == 0 ? null : Interval.infinite(sign > 0);
     }
 
     /// Reads a variable-size value or its reference.
@@ -200,7 +211,7 @@ public final class RowCodec implements RowFormat {
             if (i >= count) {
                 row[i] = missing[i];
             } else if (isNull(bytes, bits, i)) {
-                row[i] = null;
+                row[i] = nullOrInfinity(bytes, begin, i);
             } else if (widths[i] > 0) {
                 int from = begin + offsets[i];
                 row[i] = forms[i].read(bytes, from, from + widths[i]);

@@ -31,7 +31,7 @@ public interface Codec {
         return encode(value);
     }
 
-    /// Encodes a value for storage. [#decode] can read the result even after an enum label has been
+    /// Encodes a value for storage. [#load] can read the result even after an enum label has been
     /// renamed.
     default byte[] store(Object value) {
         return encode(value);

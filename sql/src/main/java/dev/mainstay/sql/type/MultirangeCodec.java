@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.StringJoiner;
+import java.util.function.BiFunction;
 
 /// Multiranges of one range type, as `{[1,3),[5,9)}`.
 public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec {
@@ -103,13 +104,21 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        return read(binary, typmod, BinaryInput.Reader.WIRE);
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return read(stored, -1, BinaryInput.Reader.STORED);
+    }
+
+    private Object read(byte[] binary, int typmod, BinaryInput.Reader reader) {
         try {
             var in = ByteBuffer.wrap(binary);
             int count = in.getInt();
             var parts = new CheckedList<PgRange>();
             for (int i = 0; i < count; i++) {
-                if (BinaryInput.value(in, range, typmod, BinaryInput.Reader.WIRE)
-                        instanceof PgRange part) {
+                if (BinaryInput.value(in, range, typmod, reader) instanceof PgRange part) {
                     parts.add(part);
                 }
             }
@@ -124,7 +133,18 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
 
     @Override
     public byte[] encode(Object value) {
-        var parts = ((PgMultirange) value).ranges().stream().map(ranges::encode).toList();
+        return bytes(value, Codec::encode);
+    }
+
+    @Override
+    public byte[] store(Object value) {
+        return bytes(value, Codec::store);
+    }
+
+    private byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
+        var parts =
+                ((PgMultirange) value)
+                        .ranges().stream().map(part -> form.apply(ranges, part)).toList();
         int size = 4 + parts.stream().mapToInt(part -> 4 + part.length).sum();
         var out = ByteBuffer.allocate(size).putInt(parts.size());
         parts.forEach(part -> out.putInt(part.length).put(part));

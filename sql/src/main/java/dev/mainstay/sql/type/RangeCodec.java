@@ -5,6 +5,7 @@ import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The codec for ranges of one element type.
@@ -60,6 +61,15 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
+        return read(binary, typmod, BinaryInput.Reader.WIRE);
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return read(stored, -1, BinaryInput.Reader.STORED);
+    }
+
+    private Object read(byte[] binary, int typmod, BinaryInput.Reader reader) {
         try {
             var in = ByteBuffer.wrap(binary);
             int flags = in.get();
@@ -69,11 +79,11 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
             var lower =
                     (flags & LOWER_INFINITE) != 0
                             ? null
-                            : BinaryInput.value(in, element, typmod, BinaryInput.Reader.WIRE);
+                            : BinaryInput.value(in, element, typmod, reader);
             var upper =
                     (flags & UPPER_INFINITE) != 0
                             ? null
-                            : BinaryInput.value(in, element, typmod, BinaryInput.Reader.WIRE);
+                            : BinaryInput.value(in, element, typmod, reader);
             if (in.hasRemaining()) {
                 throw BinaryInput.malformed();
             }
@@ -87,6 +97,15 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
 
     @Override
     public byte[] encode(Object value) {
+        return bytes(value, Codec::encode);
+    }
+
+    @Override
+    public byte[] store(Object value) {
+        return bytes(value, Codec::store);
+    }
+
+    private byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var range = (PgRange) value;
         if (range.isEmpty()) {
             return new byte[] {EMPTY};
@@ -96,7 +115,7 @@ public record RangeCodec(PgType element, boolean isDiscrete) implements Codec {
         for (var bound : new Bound[] {range.lower(), range.upper()}) {
             var limit = bound.value();
             if (limit != null) {
-                out.putCounted(element.codec().encode(limit));
+                out.putCounted(form.apply(element.codec(), limit));
             }
         }
         return out.toByteArray();

@@ -3,6 +3,7 @@ package dev.mainstay.sql.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
@@ -69,6 +70,29 @@ class RowCodecTest {
         for (int i = 0; i < row.length; i++) {
             assertThat(codec.decode(KEY, bytes, 0, i, _ -> null)).isEqualTo(row[i]);
         }
+    }
+
+    @Test
+    void theLargestInterval_hasTheBytesOfRelease03_andInfinityHasOthers() {
+        var type = Types.get(Oids.INTERVAL);
+        var codec = new RowCodec(List.of(type, type, type), new @Nullable Object[3]);
+        var largest = new Interval(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
+        @Nullable Object[] row = {largest, Interval.INFINITY, null};
+        var fields = "7fffffffffffffff7fffffff7fffffff";
+
+        var bytes = codec.encode(row, INLINE);
+
+        assertThat(HexFormat.of().formatHex(bytes))
+                .isEqualTo("010306" + fields + "01" + "00".repeat(31));
+        @Nullable Object[] read = new @Nullable Object[3];
+        codec.decodeAll(KEY, bytes, 0, read, _ -> null);
+        assertThat(read).containsExactly(row);
+        assertThat(type.codec().load(HexFormat.of().parseHex(fields))).isEqualTo(largest);
+        assertThat(type.codec().encode(Interval.INFINITY))
+                .asHexString()
+                .isEqualToIgnoringCase(fields);
+        assertThat(type.codec().decode(HexFormat.of().parseHex(fields), -1))
+                .isEqualTo(Interval.INFINITY);
     }
 
     @Test

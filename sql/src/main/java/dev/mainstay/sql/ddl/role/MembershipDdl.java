@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// GRANT and REVOKE of roles.
 ///
@@ -28,6 +29,8 @@ import java.util.Locale;
 /// must still end the membership, so only grants that name INHERIT or SET follow the later rules:
 /// REVOKE then concerns one grantor, and needs CASCADE if the member has passed the role on.
 public final class MembershipDdl {
+
+    private static final int NO_ROLE = 0;
 
     private final DdlStatement ddl;
 
@@ -40,7 +43,7 @@ public final class MembershipDdl {
             int role = ddl.role(String.valueOf(granted.privName()));
             new RolePermissions(ddl).checkMembers(role);
             var named = statement.grantor();
-            int grantor = named == null ? ddl.owner() : ddl.role(named);
+            int grantor = grantor(statement);
             if (statement.isGrant()) {
                 new RolePermissions(ddl).checkGrantor(grantor, role);
             }
@@ -53,11 +56,27 @@ public final class MembershipDdl {
                             ddl.role(grantee),
                             new Revocation(
                                     grantor,
-                                    named != null,
+                                    named == null
+                                            ? null
+                                            : grantor == NO_ROLE ? named.text() : name(grantor),
                                     statement.options(),
                                     statement.behavior()));
                 }
             }
+        }
+    }
+
+    /// PostgreSQL 15 ignores the grantor of a REVOKE, so a missing one only gives a warning.
+    private int grantor(GrantRoleStmt statement) {
+        var named = statement.grantor();
+        try {
+            return named == null ? ddl.owner() : ddl.role(named);
+        } catch (SqlException e) {
+            if (statement.isGrant() || e.state() != SqlState.UNDEFINED_OBJECT) {
+                throw e;
+            }
+            ddl.warn(e.state(), String.valueOf(e.getMessage()));
+            return NO_ROLE;
         }
     }
 
@@ -197,29 +216,34 @@ public final class MembershipDdl {
         }
     }
 
-    /// @param isNamed whether GRANTED BY names the grantor
+    /// @param named the name of the grantor, if GRANTED BY gives it
     /// @param options the options to revoke; none for the grants themselves
     private record Revocation(
-            int grantor, boolean isNamed, MembershipOptions options, DropBehavior behavior) {}
+            int grantor, @Nullable String named, MembershipOptions options, DropBehavior behavior) {
+
+        boolean isNamed() {
+            return named != null;
+        }
+    }
 
     void leave(int role, int member) {
         leave(
                 role,
                 member,
-                new Revocation(ddl.owner(), false, MembershipOptions.NONE, DropBehavior.RESTRICT));
+                new Revocation(ddl.owner(), null, MembershipOptions.NONE, DropBehavior.RESTRICT));
     }
 
     private void leave(int role, int member, Revocation revocation) {
         var grants = grants(role, member);
-        int admin = revocation.isNamed ? revocation.grantor : adminFor(role, revocation.grantor);
+        int admin = revocation.isNamed() ? revocation.grantor : adminFor(role, revocation.grantor);
         var own =
                 grants.stream()
                         .filter(grant -> isBy(grant, revocation.grantor) || isBy(grant, admin))
                         .toList();
         boolean isOfOneGrantor =
                 grants.stream().anyMatch(RoleMembership::isNewer)
-                        ? revocation.isNamed || !own.isEmpty()
-                        : revocation.isNamed && !own.isEmpty();
+                        ? revocation.isNamed() || !own.isEmpty()
+                        : revocation.isNamed() && !own.isEmpty();
         var revoked = isOfOneGrantor ? own : grants;
         if (revoked.isEmpty()) {
             var message =
@@ -227,7 +251,7 @@ public final class MembershipDdl {
                             ? "role \"%s\" is not a member of role \"%s\""
                                     .formatted(name(member), name(role))
                             : "role \"%s\" has not been granted membership in role \"%s\" by role \"%s\""
-                                    .formatted(name(member), name(role), name(revocation.grantor));
+                                    .formatted(name(member), name(role), revocation.named);
             ddl.warn(SqlState.WARNING, message);
             return;
         }

@@ -58,6 +58,7 @@ final class SpillReader {
             case SpillTag.RAW -> array();
             case SpillTag.UUID -> new UUID(fixed(), fixed());
             case SpillTag.INTERVAL -> new Interval((int) signed(), (int) signed(), signed());
+            case SpillTag.INFINITE_INTERVAL -> Interval.infinite(signed() > 0);
             case SpillTag.TIMETZ -> new TimeTz(signed(), (int) signed());
             case SpillTag.ROW_ID ->
                     new RowId(Bytes.wrap(array()), (long) Objects.requireNonNull(value()));

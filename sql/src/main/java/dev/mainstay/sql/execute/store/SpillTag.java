@@ -36,5 +36,7 @@ final class SpillTag {
     /// A plain array of values, such as the state of a partial aggregate.
     static final int TUPLE = 22;
 
+    static final int INFINITE_INTERVAL = 23;
+
     private SpillTag() {}
 }

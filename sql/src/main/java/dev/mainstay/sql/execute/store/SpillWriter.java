@@ -72,7 +72,9 @@ final class SpillWriter {
                 fixed(SpillTag.UUID, id.getMostSignificantBits());
                 fixed(id.getLeastSignificantBits());
             }
-            case Interval(int months, int days, long micros) -> {
+            case Interval span when !span.isFinite() ->
+                    signed(SpillTag.INFINITE_INTERVAL, span.infinitySign());
+            case Interval(int months, int days, long micros, _) -> {
                 signed(SpillTag.INTERVAL, months);
                 signed(days);
                 signed(micros);

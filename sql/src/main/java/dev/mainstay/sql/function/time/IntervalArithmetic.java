@@ -35,15 +35,6 @@ public final class IntervalArithmetic {
         return Interval.infinite(a + b > 0);
     }
 
-    /// Builds the result of finite operands, which must not be taken for an infinity.
-    private static Interval finite(int months, int days, long micros) {
-        var result = new Interval(months, days, micros);
-        if (!result.isFinite()) {
-            throw outOfRange();
-        }
-        return result;
-    }
-
     public static Interval add(Interval a, Interval b) {
         if (!a.isFinite() || !b.isFinite()) {
             return infiniteSum(a.infinitySign(), b.infinitySign());
@@ -52,7 +43,7 @@ public final class IntervalArithmetic {
         if (((a.micros() ^ micros) & (b.micros() ^ micros)) < 0) {
             throw outOfRange();
         }
-        return finite(
+        return new Interval(
                 narrow((long) a.months() + b.months()), narrow((long) a.days() + b.days()), micros);
     }
 
@@ -60,7 +51,7 @@ public final class IntervalArithmetic {
         if (!a.isFinite() || !b.isFinite()) {
             return infiniteSum(a.infinitySign(), -b.infinitySign());
         }
-        return finite(
+        return new Interval(
                 narrow((long) a.months() - b.months()),
                 narrow((long) a.days() - b.days()),
                 subtract(a.micros(), b.micros()));

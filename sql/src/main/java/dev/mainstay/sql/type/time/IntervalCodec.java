@@ -28,12 +28,31 @@ final class IntervalCodec implements Codec {
         return IntervalWriter.format((Interval) value, formats.intervalStyle());
     }
 
+    /// On the wire the extreme fields mean an infinity, as in PostgreSQL 17 and later.
     @Override
     public Object decode(byte[] binary, int typmod) {
+        var value = fields(binary);
+        var infinity = Interval.infinite(value.months() > 0);
+        return compareFields(value, infinity) == 0 ? infinity : IntervalFields.fit(value, typmod);
+    }
+
+    private static Interval fields(byte[] binary) {
         var in = BinaryInput.fixed(binary, SIZE);
         long micros = in.getLong();
         int days = in.getInt();
-        return IntervalFields.fit(new Interval(in.getInt(), days, micros), typmod);
+        return new Interval(in.getInt(), days, micros);
+    }
+
+    /// Stores an infinity as one byte with its sign.
+    @Override
+    public byte[] store(Object value) {
+        int sign = ((Interval) value).infinitySign();
+        return sign == 0 ? encode(value) : new byte[] {(byte) sign};
+    }
+
+    @Override
+    public Object load(byte[] stored) {
+        return stored.length == 1 ? Interval.infinite(stored[0] > 0) : fields(stored);
     }
 
     @Override
@@ -60,6 +79,11 @@ final class IntervalCodec implements Codec {
     public int compare(Object a, Object b) {
         var x = (Interval) a;
         var y = (Interval) b;
+        int order = compareFields(x, y);
+        return order != 0 ? order : Integer.compare(x.infinitySign(), y.infinitySign());
+    }
+
+    private static int compareFields(Interval x, Interval y) {
         int order = Long.compare(days(x), days(y));
         return order != 0 ? order : Long.compare(rest(x), rest(y));
     }

@@ -104,7 +104,9 @@ final class IntervalReader {
     private void time(String text, int sign) {
         var time = ClockTime.parse(text, range == IntervalFields.MINUTE_TO_SECOND);
         long micros = (time.minute() * 60L + time.second()) * Timestamps.SECOND + time.micros();
-        micros = IntervalSum.add(micros, IntervalSum.multiply(time.hour(), Timestamps.HOUR)) * sign;
+        micros =
+                IntervalSum.add(
+                        micros * sign, IntervalSum.multiply(time.hour(), Timestamps.HOUR * sign));
         add(Unit.HOUR, Unit.MINUTE, Unit.SECOND, Unit.MILLISECOND, Unit.MICROSECOND);
         sum.micros = isNegative && micros > 0 ? -micros : micros;
         unit = Unit.DAY;

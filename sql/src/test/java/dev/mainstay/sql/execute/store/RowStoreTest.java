@@ -23,6 +23,7 @@ class RowStoreTest {
         Bytes.wrap(new byte[] {0, -1}),
         new UUID(1, -2),
         new Interval(1, -2, 3),
+        Interval.MINUS_INFINITY,
         new TimeTz(5, -3600)
     };
 

@@ -1,0 +1,113 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Statements and values that release 0.3 has accepted, and that keep their meaning although
+/// PostgreSQL 18 refuses them or reads them otherwise.
+class ReleasedSqlTest {
+
+    private static final String LARGEST =
+            "178956970 years 7 mons 2147483647 days 2562047788:00:54.775807";
+    private static final String SMALLEST =
+            "-178956970 years -8 mons -2147483648 days -2562047788:00:54.775808";
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
+    private final TextClient client = new TextClient();
+    private final Session session = server.open(client);
+
+    @AfterEach
+    void close() {
+        session.close();
+        server.close();
+    }
+
+    /// Returns the lines of an answer without the last one, which is the command's tag.
+    private List<String> run(String sql) {
+        client.notices.clear();
+        var answer = client.ask(session, sql.replace("MAX", LARGEST).replace("MIN", SMALLEST));
+        assertThat(answer).as(sql).doesNotContain("!");
+        var lines = answer.lines().toList();
+        return lines.subList(0, lines.size() - 1);
+    }
+
+    private List<String> warnings(String sql) {
+        run(sql);
+        return client.notices;
+    }
+
+    @Test
+    void theExtremeIntervals_stayFinite_inRowsKeysAndDefinitions() {
+        replica.setFormat(3);
+        run(
+                """
+                create type spans as range (subtype = interval); create domain span as interval;
+                create table t (v interval primary key, w interval, d span, a interval[], r spans, m spans_multirange);
+                insert into t (v) values ('MAX'), ('MIN'); alter table t add old interval default 'MIN';
+                create view extremes as select interval 'MAX' as high, interval 'MIN' as low
+                """);
+        replica.setFormat(4);
+        run(
+                """
+                insert into t (v) values ('infinity'), ('-infinity'); create index on t (w) include (old);
+                update t set w = v, d = v, a = array[v], r = spans(v, null), m = spans_multirange(spans(v, null));
+                set enable_seqscan = off
+                """);
+        var all = List.of("-infinity", SMALLEST, LARGEST, "infinity");
+        for (var value : List.of("v", "w", "d", "a[1]", "lower(r)", "lower(m)")) {
+            assertThat(run("select " + value + " from t order by 1")).as(value).isEqualTo(all);
+        }
+        for (var value : all) {
+            assertThat(run("select v from t where w = '" + value + "'")).containsExactly(value);
+        }
+        assertThat(run("select distinct old from t")).containsExactly(SMALLEST);
+        assertThat(run("table extremes")).containsExactly(LARGEST + "|" + SMALLEST);
+        assertThat(run("select v + interval '0' from t where isfinite(v) order by 1"))
+                .containsExactly(SMALLEST, LARGEST);
+    }
+
+    @Test
+    void vacuumAndAnalyze_warnAboutOptionsThatPostgresRefuses_andRun() {
+        run("create table t as select 1 as a");
+        assertThat(warnings("vacuum (nosuch, freeze maybe, parallel -1, index_cleanup auto) t"))
+                .containsExactly(
+                        "unrecognized VACUUM option \"nosuch\"",
+                        "freeze requires a Boolean value",
+                        "parallel workers for vacuum must be between 0 and 1024");
+        assertThat(warnings("vacuum (only_database_stats) t"))
+                .containsExactly("ONLY_DATABASE_STATS cannot be specified with a list of tables");
+        assertThat(warnings("vacuum (only_database_stats, analyze)"))
+                .containsExactly(
+                        "ONLY_DATABASE_STATS cannot be specified with other VACUUM options");
+        assertThat(run("select attname from pg_stats where tablename = 't'")).containsExactly("a");
+        assertThat(warnings("analyze (full) t"))
+                .containsExactly("unrecognized ANALYZE option \"full\"");
+        assertThat(warnings("vacuum (parallel 2, truncate false, skip_locked 1) t")).isEmpty();
+    }
+
+    @Test
+    void revokeGrantedByAMissingRole_warns_andEndsOnlyAMembershipOfPostgres15() {
+        run(
+                """
+                create role staff; create role ann; create role bob;
+                grant staff to ann; grant staff to bob with inherit true
+                """);
+        assertThat(warnings("revoke staff from ann, bob granted by gone"))
+                .containsExactly(
+                        "role \"gone\" does not exist",
+                        "role \"bob\" has not been granted membership in role \"staff\" by role"
+                                + " \"gone\"");
+        assertThat(
+                        run(
+                                "select member::regrole from pg_auth_members where roleid ="
+                                        + " 'staff'::regrole"))
+                .containsExactly("bob");
+        assertThat(client.ask(session, "grant staff to ann granted by gone")).startsWith("! 42704");
+    }
+}
