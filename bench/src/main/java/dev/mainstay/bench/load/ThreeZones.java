@@ -43,14 +43,8 @@ final class ThreeZones {
 
     private SqlSystem mainstay(String name, Optional<Path> checkout)
             throws IOException, InterruptedException {
-        var plan = LocalArena.builder().asInProduction().wires(ArenaBuilder.Wires.NAMESPACES);
+        var plan = plan(options);
         plan.latency(Duration.ofNanos(options.number("zones") * 1000L / 2));
-        // The nodes of a local cluster have as much.
-        plan.setting("memory.total", "1GiB");
-        for (var setting : options.settings()) {
-            var parts = setting.split("=", 2);
-            plan.setting(parts[0], parts[parts.length - 1]);
-        }
         checkout.map(Path::toAbsolutePath).ifPresent(plan::product);
         // If the rest fails, the arena's shutdown hook removes it.
         var arena = plan.start();
@@ -74,6 +68,19 @@ final class ThreeZones {
         return new SqlSystem(name, true, loads, servers.toList(), arena::close);
     }
 
+    /// Describes three nodes in network namespaces, with their defaults and the settings of
+    /// `--set`.
+    static ArenaBuilder plan(Options options) {
+        var plan = LocalArena.builder().asInProduction().wires(ArenaBuilder.Wires.NAMESPACES);
+        // The nodes of a local cluster have as much.
+        plan.setting("memory.total", "1GiB");
+        for (var setting : options.settings()) {
+            var parts = setting.split("=", 2);
+            plan.setting(parts[0], parts[parts.length - 1]);
+        }
+        return plan;
+    }
+
     private static void leadFromFirstZone(LocalArena arena)
             throws IOException, InterruptedException {
         var deadline = Deadline.in(TRANSFER);
@@ -85,7 +92,7 @@ final class ThreeZones {
         }
     }
 
-    private static int port(LocalArena arena, int node) {
+    static int port(LocalArena arena, int node) {
         var address = arena.sqlEndpoint(node);
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }

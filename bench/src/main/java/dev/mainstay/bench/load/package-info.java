@@ -10,6 +10,7 @@
 /// - `bench/compare replication`: [ReplicationCost].
 /// - `bench/killloop`: [KillLoop], [SqlKillLoop], [AsyncKillLoop], their writers and readers, and
 ///   [WriteAudit].
+/// - `bench/failover`: [CompareFailover], [FailoverTrials], [HaCluster], [FailoverResult].
 /// - `bench/soak`: [Soak], [MixedLoad], [Sampler], [Series].
 /// - `bench/rolling`: [Callers], [SqlCallers].
 @NullMarked
