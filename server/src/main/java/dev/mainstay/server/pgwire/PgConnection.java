@@ -62,6 +62,9 @@ final class PgConnection implements Runnable {
     /// The client's certificate chain. Volatile: read by the thread that checks revocations.
     private volatile X509Certificate @Nullable [] clientChain;
 
+    /// Whether the node had not caught up at the login, and so may lack roles and databases.
+    private boolean isAdmittedEarly;
+
     private final long begun = System.nanoTime();
 
     /// Volatile, like the next field: other threads use them.
@@ -161,12 +164,25 @@ final class PgConnection implements Runnable {
         } catch (SqlException e) {
             var session = client.session();
             if (session == null) {
-                RefusedLoginLog.write(sessions, socket, requested, e);
-            } else {
-                session.context().log.error(LogLevel.FATAL, e);
+                var refusal = isAdmittedEarly ? asTemporary(e) : e;
+                RefusedLoginLog.write(sessions, socket, requested, refusal);
+                throw refusal;
             }
+            session.context().log.error(LogLevel.FATAL, e);
             throw e;
         }
+    }
+
+    /// Returns an error that lets a driver try again, for a refusal by an outdated catalog.
+    private static SqlException asTemporary(SqlException refusal) {
+        return refusal.state() == SqlState.CANNOT_CONNECT_NOW
+                ? refusal
+                : new SqlException(
+                                SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
+                        .withDetail(
+                                "This node has not caught up, and has refused the login: "
+                                        + refusal.getMessage()
+                                        + ".");
     }
 
     private void endSessionUnlessParked() {
@@ -235,7 +251,7 @@ final class PgConnection implements Runnable {
                             "connections from other machines must be encrypted")
                     .withHint("Connect with sslmode=require, or verify-full.");
         }
-        port.awaitStart();
+        isAdmittedEarly = port.awaitStart();
         if (wantsNewest(startup)) {
             sessions.tryCatchUp();
         }

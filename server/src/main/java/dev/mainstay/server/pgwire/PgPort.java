@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,7 +94,7 @@ public final class PgPort implements AutoCloseable {
     /// Volatile: set by the thread that stops the node.
     private volatile boolean isDraining;
 
-    private volatile Runnable startWait = () -> {};
+    private volatile BooleanSupplier startWait = () -> false;
     private volatile Runnable leaderWait = () -> {};
 
     private PgPort(
@@ -322,13 +323,14 @@ public final class PgPort implements AutoCloseable {
     ///
     /// @param startWait runs before authentication, and may refuse the connection
     /// @param leaderWait runs before the client learns whether this node leads
-    public void setConnectionWaits(Runnable startWait, Runnable leaderWait) {
+    public void setConnectionWaits(BooleanSupplier startWait, Runnable leaderWait) {
         this.startWait = startWait;
         this.leaderWait = leaderWait;
     }
 
-    void awaitStart() {
-        startWait.run();
+    /// Returns whether the node admits the client although it has not caught up.
+    boolean awaitStart() {
+        return startWait.getAsBoolean();
     }
 
     void awaitLeader() {

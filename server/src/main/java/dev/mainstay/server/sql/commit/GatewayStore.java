@@ -137,12 +137,17 @@ public final class GatewayStore implements ReplicatedStore {
 
     /// Refuses a new connection after a short wait if this node is still starting. Drivers try one
     /// host after the other, and a starting node must not keep them from the hosts that serve.
-    public void admit() {
-        if (gateway.isStarting()
-                && !gateway.status().isLeader()
-                && gateway.membership().voters().size() != 1) {
-            waits.awaitStart(Deadline.in(ADMISSION_TIMEOUT));
+    /// Returns true if the node is still starting, and admits the client because no host serves.
+    public boolean admit() {
+        if (!gateway.isStarting()
+                || gateway.status().isLeader()
+                || gateway.membership().voters().size() == 1) {
+            return false;
         }
+        var deadline = Deadline.in(ADMISSION_TIMEOUT);
+        waits.pollVoters();
+        waits.awaitStart(deadline);
+        return gateway.isStarting();
     }
 
     @Override

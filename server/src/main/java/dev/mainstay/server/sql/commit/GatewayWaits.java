@@ -22,11 +22,20 @@ final class GatewayWaits {
 
     static final Duration POLL = Duration.ofMillis(5);
     private static final Duration APPLY_POLL = Duration.ofMillis(1);
+    private static final Duration VOTER_TIMEOUT = Duration.ofMillis(800);
+    private static final Duration VOTER_POLL_PAUSE = Duration.ofMillis(500);
 
     /// How long a statement waits for a leader or a majority.
     final Duration timeout;
 
     private final Gateway gateway;
+
+    /// Whether the last [#pollVoters] found no majority. Volatile: written by the threads of new
+    /// connections.
+    private volatile boolean lackedMajority;
+
+    /// When the result of that poll is outdated. Guarded by `this`.
+    private Deadline nextPoll = Deadline.in(Duration.ZERO);
 
     GatewayWaits(Gateway gateway, Duration timeout) {
         this.gateway = gateway;
@@ -95,8 +104,41 @@ final class GatewayWaits {
         }
     }
 
+    /// Finds out whether a starting node waits for a majority that is down. An operator must not
+    /// wait with it.
+    void pollVoters() {
+        if (!gateway.isStarting() || !needsOnlyLeader()) {
+            return;
+        }
+        synchronized (this) {
+            if (nextPoll.hasPassed()) {
+                var voters = gateway.membership().voters();
+                long silent =
+                        take(() -> gateway.members().collectReports(voters, VOTER_TIMEOUT)).stream()
+                                .filter(report -> report.role().equals("down"))
+                                .count();
+                lackedMajority = silent > 0 && 2 * silent >= voters.size();
+                nextPoll = Deadline.in(VOTER_POLL_PAUSE);
+            }
+        }
+    }
+
+    /// Returns whether this node is a former member that has applied all it can without a leader.
+    private boolean needsOnlyLeader() {
+        var status = gateway.status();
+        return status.leader() == null
+                && status.last().value() > 0
+                && status.applied().compareTo(status.committed()) >= 0
+                && gateway.pullStatus() == null
+                && gateway.membership().find(status.self()).isPresent();
+    }
+
+    private boolean canServe() {
+        return !gateway.isStarting() || (lackedMajority && needsOnlyLeader());
+    }
+
     void awaitStart(Deadline deadline) {
-        if (!SessionPolls.await(deadline, POLL, () -> !gateway.isStarting())) {
+        if (!SessionPolls.await(deadline, POLL, this::canServe)) {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
                     .withDetail("This node has not caught up with the others yet.");

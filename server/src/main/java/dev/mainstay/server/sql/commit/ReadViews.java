@@ -95,6 +95,7 @@ final class ReadViews {
 
     void tryCatchUp() {
         if (gateway.status().leader() == null) {
+            waits.pollVoters();
             return;
         }
         try {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.sql.commit;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,6 +55,7 @@ class GatewayStoreTest {
     @Test
     void aFollowerThatIsStarting_sendsThoseWhoConnectToTheNextHost() throws IOException {
         var gateway = starting(SELF, OTHER);
+        gateway.become(Role.FOLLOWER, false, OTHER, 9);
         var store = replica(gateway);
 
         assertThatThrownBy(store::admit)
@@ -71,5 +73,17 @@ class GatewayStoreTest {
 
         assertThatCode(replica(leader)::admit).doesNotThrowAnyException();
         assertThatCode(replica(starting(SELF))::admit).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aStartingNodeWithoutAMajority_admitsClients_untilItHasALeader() throws IOException {
+        var gateway = starting(SELF, OTHER);
+        gateway.become(Role.FOLLOWER, false, null, 9);
+        var store = replica(gateway);
+
+        assertThat(store.admit()).isTrue();
+
+        gateway.become(Role.FOLLOWER, false, OTHER, 9);
+        assertThatThrownBy(store::admit).hasMessage("the database system is starting up");
     }
 }
