@@ -140,6 +140,7 @@ final class ExplainRun {
                                 new Explain.TriggerTime(
                                         name.trigger(),
                                         name.table(),
+                                        name.isConstraint(),
                                         actual.totalNanos / StepMeasurements.MILLI,
                                         actual.loops)));
         return times;

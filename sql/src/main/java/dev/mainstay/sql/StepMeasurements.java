@@ -52,6 +52,9 @@ final class StepMeasurements {
         if (actual.entriesCompared > 0) {
             notes.put("Entries Compared", perLoop(actual.entriesCompared, actual));
         }
+        if (actual.removedByRecheck > 0) {
+            notes.put("Rows Removed by Index Recheck", perLoop(actual.removedByRecheck, actual));
+        }
         if (actual.removedByJoinFilter > 0) {
             notes.put("Rows Removed by Join Filter", perLoop(actual.removedByJoinFilter, actual));
         }

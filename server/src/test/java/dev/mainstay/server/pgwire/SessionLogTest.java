@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.sql.log.LogRecord;
 import dev.mainstay.support.Await;
 import java.io.IOException;
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 /// What PostgreSQL's logging settings write to the journal.
 class SessionLogTest {
@@ -221,6 +223,57 @@ class SessionLogTest {
                     .contains(
                             "LOG:  statement: select 'a' as password",
                             "LOG:  statement: alter role plain set work_mem = '5MB'");
+        }
+    }
+
+    @Test
+    void passwordsInTablesAndPreparedStatements_doNotAppear() throws Exception {
+        try (var connection = connect("")) {
+            run(connection, "create temp table u (id int unique, password text check (id > 0))");
+            run(connection, "insert into u values (1, 'a')");
+            run(
+                    connection,
+                    "insert into u values (0, 'sesame')",
+                    "insert into u values (1, 'sesame')");
+            var copy = connection.unwrap(PGConnection.class).getCopyAPI();
+            assertThatThrownBy(() ->
+                            copy.copyIn("copy u from stdin", new StringReader("2\tsesame\tx\n")))
+                    .hasMessageContaining("sesame");
+            run(
+                    connection,
+                    "set log_statement = 'all'; set log_min_duration_statement = 0",
+                    "prepare p as update u set password = $1 where id = $2",
+                    "execute p ('sesame', 1)",
+                    "execute p ('sesame', 1 / 0)",
+                    "select from u where u.\"password\" = 'sesame'",
+                    "select from u where password in ('sesame')",
+                    "select '{\"password\": \"sesame\"}'::jsonb",
+                    "select hmac('a', 'sesame', 'md5')",
+                    "set app.password to 'sesame'",
+                    "select password from t");
+            assertThat(logged())
+                    .noneMatch(line -> line.contains("sesame"))
+                    .contains(
+                            "ERROR:  duplicate key value violates unique constraint \"u_id_key\"",
+                            "LOG:  statement: execute p ( ...",
+                            "ERROR:  column \"password\" does not exist at character 8");
+        }
+    }
+
+    @Test
+    void functionCallsAndAbandonedTransactions_areLogged() throws SQLException {
+        try (var connection = connect("")) {
+            connection.setAutoCommit(false);
+            run(connection, "set log_statement = 'all'");
+            connection.unwrap(PGConnection.class).getLargeObjectAPI().createLO();
+            assertThat(logged()).contains("LOG:  fastpath function call: \"lo_creat\" (OID 957)");
+            connection.abort(Runnable::run);
+            Await.until(
+                    "the end is logged",
+                    () ->
+                            logged().contains(
+                                            "LOG:  unexpected EOF on client connection with an open"
+                                                    + " transaction"));
         }
     }
 

@@ -316,6 +316,24 @@ class MonitoringTest {
                             "INSERT INTO t VALUES ($1, $2) 2 2",
                             "SELECT a FROM t 1 2",
                             "SELECT b FROM t 1 2");
+            rows(session, "SELECT pg_stat_statements_reset()");
+            rows(session, "CREATE TABLE u AS TABLE t");
+            rows(session, "SHOW work_mem");
+            rows(session, "DO 'BEGIN END'");
+            rows(session, "DO 'BEGIN NULL; END'");
+            rows(session, "PREPARE p AS TABLE t");
+            rows(session, "SET pg_stat_statements.track_utility = off");
+            rows(session, "DROP TABLE u");
+            rows(session, "EXECUTE p");
+            rows(session, "SET pg_stat_statements.track = none");
+            rows(session, "SELECT a FROM t");
+            assertThat(rows(session, counted))
+                    .containsExactlyInAnyOrder(
+                            "CREATE TABLE u AS TABLE t 1 2",
+                            "SHOW work_mem 1 0",
+                            "DO 'BEGIN END' 1 0",
+                            "DO 'BEGIN NULL; END' 1 0",
+                            "PREPARE p AS TABLE t 1 2");
             rows(session, "SET ROLE r");
             assertThat(
                             rows(

@@ -242,7 +242,8 @@ public final class CopyReader implements Rows {
         boolean isOfClient =
                 error.state() == SqlState.QUERY_CANCELED
                         || error.state() == SqlState.PROTOCOL_VIOLATION;
-        return error.withWhere(place(isOfClient));
+        return error.withWhere(place(isOfClient))
+                .aboutColumns(columns.stream().map(CopyColumn::name));
     }
 
     private String place(boolean isBrief) {

@@ -263,6 +263,11 @@ public final class Execution implements AutoCloseable {
         return measuredTriggers;
     }
 
+    /// Returns null if measuring is off.
+    public @Nullable MeasuredTriggers measuredTriggers() {
+        return measuredTriggers;
+    }
+
     public TriggerCalls triggers() {
         return measuredTriggers == null ? env().triggers() : measuredTriggers;
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Counts and times the calls of each trigger, for EXPLAIN ANALYZE.
 public final class MeasuredTriggers implements TriggerCalls {
 
-    /// The names of a trigger and of its table.
-    public record Name(String trigger, String table) {}
+    /// The names of a trigger or a foreign key, and of the table whose change it has followed.
+    public record Name(String trigger, String table, boolean isConstraint) {}
 
     private final TriggerCalls calls;
     private final Map<Name, StepStatistics> measured = new LinkedHashMap<>();
@@ -40,12 +40,15 @@ public final class MeasuredTriggers implements TriggerCalls {
             @Nullable List<Integer> assigned) {
         long start = System.nanoTime();
         var result = calls.call(table, trigger, event, before, now, changes, assigned);
-        var actual =
-                measured.computeIfAbsent(
-                        new Name(trigger.name(), table.name()), _ -> new StepStatistics());
+        add(new Name(trigger.name(), table.name(), false), start);
+        return result;
+    }
+
+    /// Counts a call that began at `start`, by [System#nanoTime].
+    public void add(Name name, long start) {
+        var actual = measured.computeIfAbsent(name, _ -> new StepStatistics());
         actual.loops++;
         actual.totalNanos += System.nanoTime() - start;
-        return result;
     }
 
     @Override

@@ -12,6 +12,7 @@ public final class StepStatistics {
     public long startupNanos;
     public long totalNanos;
     public long removedByFilter;
+    public long removedByRecheck;
     public long removedByJoinFilter;
     public long removedByConflictFilter;
 
@@ -61,6 +62,7 @@ public final class StepStatistics {
         startupNanos += other.startupNanos;
         totalNanos += other.totalNanos;
         removedByFilter += other.removedByFilter;
+        removedByRecheck += other.removedByRecheck;
         removedByJoinFilter += other.removedByJoinFilter;
     }
 }

@@ -21,10 +21,16 @@ public final class Secrets {
     /// What a secret follows in any text, also in a message or a parameter's value.
     private static final Pattern BEFORE_SECRET =
             Pattern.compile(
-                    "(?i)password(?=\\s*+(?:=|e?'|u&'|\\$))|://(?=[^/\\s@:]*+:[^\\s@]{0,500}+@)");
+                    "(?i)password(?=\\s*+(?:e?'|u&'|\\$)"
+                            // A comparison, an assignment or a key, also with a quoted name.
+                            + "|[\")]?\\s*+(?:=|<>|!=|in\\s*+\\(|(?:to|i?like)\\s*+(?:e?'|\\$))"
+                            // A member of a JSON object.
+                            + "|\\\\?\"\\s*+:\\s*+\\\\?\")"
+                            + "|://(?=[^/\\s@:]*+:[^\\s@]{0,500}+@)");
 
     /// Functions that take a password or a key.
-    private static final Pattern CRYPTO = Pattern.compile("(?i)crypt(?:_iv|_bytea)?\\s*+\\(");
+    private static final Pattern CRYPTO =
+            Pattern.compile("(?i)(?:crypt(?:_iv|_bytea)?|hmac)\"?\\s*+\\(");
 
     private static final Pattern DDL = Pattern.compile("(?i)\\b(?:create|alter)\\b");
     private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:insert|update|merge)\\b");
@@ -51,7 +57,12 @@ public final class Secrets {
 
     /// Returns the part of a valid statement that may be logged.
     public static String shown(String text) {
-        return isSensitive(text) ? cut(text, visibleEnd(text, has(ROLE_DDL, text))) : text;
+        return isSensitive(text) ? beforeStrings(text) : text;
+    }
+
+    /// Returns a statement up to its first string.
+    public static String beforeStrings(String text) {
+        return cut(text, visibleEnd(text, has(ROLE_DDL, text)));
     }
 
     /// Returns a text that is no statement, up to a password in a connection string or in SQL.
@@ -69,7 +80,8 @@ public final class Secrets {
         var fields = error.fields();
         var message = String.valueOf(error.getMessage());
         boolean isMistyped = error.state() == SqlState.SYNTAX_ERROR;
-        if (!isSensitive(statement, isMistyped)
+        if (!error.hasSecret()
+                && !isSensitive(statement, isMistyped)
                 && !isSensitive(fields.query(), isMistyped)
                 && !isSensitive(fields.where(), isMistyped)) {
             var body =

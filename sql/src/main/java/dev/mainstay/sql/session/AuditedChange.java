@@ -9,6 +9,7 @@ import dev.mainstay.sql.ast.RoleStmt;
 import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.log.Secrets;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -84,7 +85,7 @@ public record AuditedChange(String tag, String detail) {
         return switch (set.kind()) {
             case RESET_ALL -> "all are reset";
             case RESET, DEFAULT -> set.text() + " is reset";
-            case VALUE, CURRENT, MULTI -> set.text() + " = " + value;
+            case VALUE, CURRENT, MULTI -> Secrets.shownValue(set.text() + " = " + value);
         };
     }
 }

@@ -24,6 +24,7 @@ final class FunctionCallMessage {
         context.block.checkNotFailed(null);
         context.block.start(context.env.statementMicros());
         var function = function(oid);
+        context.log.statements.functionCall(function.name(), oid);
         var types = function.argumentTypes();
         if (arguments.count() != types.size()) {
             throw SqlErrors.protocolViolation(

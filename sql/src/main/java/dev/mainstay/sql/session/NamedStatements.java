@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.setting.SessionSettings;
 import java.util.HashMap;
@@ -39,8 +40,19 @@ public final class NamedStatements {
 
     private final Map<String, Named> byName = new HashMap<>();
 
+    /// Whether PREPARE has ever got a statement that may take a password. Volatile: written by the
+    /// session's thread, for the threads that log its statements.
+    private volatile boolean hasSensitive;
+
+    boolean hasSensitive() {
+        return hasSensitive;
+    }
+
     public void add(String name, CompiledStatement compiled, boolean isFromSql) {
         checkFree(name);
+        if (isFromSql && Secrets.isSensitive(compiled.source().text())) {
+            hasSensitive = true;
+        }
         byName.put(name, new Named(compiled, isFromSql));
     }
 

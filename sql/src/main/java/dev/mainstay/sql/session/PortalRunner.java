@@ -311,7 +311,7 @@ final class PortalRunner {
             portal.spentNanos += System.nanoTime() - begun;
             if (tag != null && !portal.isCounted) {
                 portal.isCounted = true;
-                context.tracking.record(portal);
+                context.tracking.record(portal, running);
             }
             return tag;
         });

@@ -220,6 +220,7 @@ public final class Session implements AutoCloseable {
         context.lostCommits.report();
         context.interrupts.runTimed(
                 () -> new FunctionCallMessage(context).run(function, arguments, format));
+        log.finishFunctionCall(activity.messageMicros());
     }
 
     public void closeStatement(String name) {
@@ -233,10 +234,13 @@ public final class Session implements AutoCloseable {
     /// Commits the implicit transaction, at Sync or at the end of a simple Query.
     public void sync() {
         boolean isWriting = !context.block.isOpen() && context.block.hasWritten();
-        long began = isWriting ? SessionClock.micros() : 0;
+        boolean isTimed = isWriting && context.log.settings().watchesStatements;
+        long began = isTimed ? SessionClock.micros() : 0;
         context.interrupts.run(portals::sync);
-        if (isWriting) {
+        if (isTimed) {
             log.finish("commit", null, null, began);
+        } else if (isWriting) {
+            context.log.lockWaits.finish();
         }
         if (context.hasAlteredSystem) {
             context.hasAlteredSystem = false;
@@ -280,8 +284,9 @@ public final class Session implements AutoCloseable {
         return explained;
     }
 
-    /// Counts that the client has left without a Terminate message.
+    /// Counts and logs that the client has left without a Terminate message.
     public void countAbandoned() {
+        context.log.abandoned();
         context.counters.abandonedSessions.increment();
     }
 

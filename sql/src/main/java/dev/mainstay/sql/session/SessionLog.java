@@ -28,7 +28,9 @@ public final class SessionLog {
     private static final int FREQUENT = 100;
 
     private static final long MINUTE_MICROS = 60_000_000;
-    private static final Pattern DEADLOCKED = Pattern.compile("(?m)^Process (\\d{1,9}) waits");
+    private static final Pattern DEADLOCKED = Pattern.compile("(?m)^Process (\\d+) waits");
+
+    private static final Pattern EXECUTE = Pattern.compile("(?i)\\bexecute\\b");
 
     final StatementLog statements;
     public final PlanLog plans;
@@ -137,12 +139,36 @@ public final class SessionLog {
             minuteBeganMicros = now;
             messagesInMinute = 0;
         }
-        var entry = Secrets.entry(level, body, context.queryText);
+        var text = context.queryText;
+        var entry =
+                Secrets.entry(
+                        level,
+                        text != null && executesSecret(text) ? body.withSecret() : body,
+                        text);
         write(
                 ++messagesInMinute > FREQUENT
                         ? LogRecord.Kind.FREQUENT_MESSAGE
                         : LogRecord.Kind.MESSAGE,
                 body.state() == SqlState.T_R_DEADLOCK_DETECTED ? withStatements(entry) : entry);
+    }
+
+    /// Returns the part of one of this session's statements that may be logged. Any thread.
+    String shown(String text) {
+        return executesSecret(text) ? Secrets.beforeStrings(text) : Secrets.shown(text);
+    }
+
+    /// Returns whether a text may pass a password to a statement that was prepared before.
+    private boolean executesSecret(String text) {
+        return context.statements.hasSensitive() && EXECUTE.matcher(text).find();
+    }
+
+    /// Logs that the client has left without a Terminate message.
+    void abandoned() {
+        if (context.block.state() != TransactionBlock.State.IDLE) {
+            write(
+                    LogRecord.Kind.FREQUENT_MESSAGE,
+                    LogEntry.of("unexpected EOF on client connection with an open transaction"));
+        }
     }
 
     /// Adds the statements of a deadlock's sessions on this node, which the client may not see.
@@ -152,16 +178,15 @@ public final class SessionLog {
             return deadlock;
         }
         var detail = new StringBuilder(cycle);
-        var processes =
-                DEADLOCKED
-                        .matcher(cycle)
-                        .results()
-                        .map(one -> Integer.valueOf(one.group(1)))
-                        .toList();
+        var processes = DEADLOCKED.matcher(cycle).results().map(one -> one.group(1)).toList();
         for (var session : context.node.open()) {
             var text = session.context().queryText;
-            if (text != null && processes.contains(session.processId())) {
-                detail.append("\nProcess " + session.processId() + ": " + Secrets.shown(text));
+            if (text != null && processes.contains(Integer.toString(session.processId()))) {
+                detail.append(
+                        "\nProcess "
+                                + session.processId()
+                                + ": "
+                                + session.context().log.shown(text));
             }
         }
         var body = deadlock.body().withDetail(detail.toString());
@@ -183,7 +208,7 @@ public final class SessionLog {
         var text = context.queryText;
         write(
                 LogRecord.Kind.REQUESTED,
-                LogEntry.of(message, detail, text == null ? null : Secrets.shown(text)));
+                LogEntry.of(message, detail, text == null ? null : shown(text)));
     }
 
     /// Writes an entry, and sends it to a client whose `client_min_messages` asks for its level.

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Used by the session's thread.
 final class StatementLog {
 
+    private static final String FUNCTION_CALL = "fastpath function call";
+
     private final SessionContext context;
     private final SessionLog log;
 
@@ -29,6 +31,9 @@ final class StatementLog {
 
     /// Whether `log_statement` has logged the text of the current message.
     private boolean isTextLogged;
+
+    /// How the log names the function of the current FunctionCall; null if no setting asks for it.
+    private @Nullable String calledFunction;
 
     StatementLog(SessionContext context, SessionLog log) {
         this.context = context;
@@ -53,7 +58,7 @@ final class StatementLog {
         var wanted = log.settings().statements;
         if (wanted != Statements.NONE
                 && sources.stream().anyMatch(one -> isWanted(one.statement(), wanted))) {
-            logText("statement: " + Secrets.shown(text), prepared(sources));
+            logText("statement: " + log.shown(text), prepared(sources));
         }
     }
 
@@ -64,13 +69,25 @@ final class StatementLog {
         if (settings.statements != Statements.NONE
                 && isWanted(portal.compiled.source().statement(), settings.statements)) {
             logText(
-                    step
-                            + " "
-                            + name(portal)
-                            + ": "
-                            + Secrets.shown(portal.compiled.source().text()),
+                    step + " " + name(portal) + ": " + log.shown(portal.compiled.source().text()),
                     parameters(portal, settings));
         }
+    }
+
+    /// Logs a FunctionCall before it runs.
+    void functionCall(String name, int oid) {
+        var settings = log.settings();
+        calledFunction =
+                settings.watchesStatements
+                        ? "\"%s\" (OID %s)".formatted(name, Integer.toUnsignedString(oid))
+                        : null;
+        if (settings.statements == Statements.ALL) {
+            logText(FUNCTION_CALL + ": " + calledFunction, null);
+        }
+    }
+
+    void finishFunctionCall(long beganMicros) {
+        finish(FUNCTION_CALL, null, null, calledFunction, beganMicros);
     }
 
     void replicationCommand(String text) {
@@ -114,9 +131,17 @@ final class StatementLog {
     /// @param step `statement`, `parse`, `bind`, `execute`, or `commit` for a Sync
     /// @param name the name of a parsed statement, else null
     void finish(String step, @Nullable String name, @Nullable Portal portal, long beganMicros) {
+        finish(step, name, portal, context.queryText, beganMicros);
+    }
+
+    private void finish(
+            String step,
+            @Nullable String name,
+            @Nullable Portal portal,
+            @Nullable String text,
+            long beganMicros) {
         log.lockWaits.finish();
         var settings = log.settings();
-        var text = context.queryText;
         if (!settings.watchesStatements || text == null) {
             return;
         }
@@ -129,11 +154,16 @@ final class StatementLog {
         boolean isCommit = step.equals("commit");
         if (isChosen && (isCommit || !isTextLogged)) {
             var named = portal != null ? " " + name(portal) : name == null ? "" : " " + shown(name);
+            var source = step.equals("statement") ? log.source : null;
+            var detail =
+                    portal != null
+                            ? parameters(portal, settings)
+                            : source == null ? null : prepared(List.of(source));
             log.report(
                     LogRecord.Kind.DURATION,
                     LogEntry.of(
-                            duration(micros) + "  " + step + named + ": " + Secrets.shown(text),
-                            portal == null ? null : parameters(portal, settings),
+                            duration(micros) + "  " + step + named + ": " + log.shown(text),
+                            detail,
                             null));
         } else if (isChosen || (settings.logsDurations && !isCommit)) {
             log.report(LogRecord.Kind.DURATION, LogEntry.of(duration(micros)));

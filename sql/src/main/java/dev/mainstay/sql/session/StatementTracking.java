@@ -1,6 +1,10 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.log.Secrets;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a session's statements their query ids, as `compute_query_id` asks, and adds them to
@@ -60,6 +64,12 @@ public final class StatementTracking {
         var fingerprint = context.engine().fingerprint(prepared == null ? source : prepared);
         queryId = prepared == null ? fingerprint.id() : fingerprint.innerId();
         text = fingerprint.text();
+        if (source.statement() instanceof ObjectStmt.DoStmt
+                && !Secrets.isSensitive(source.statementText())) {
+            // The body is a string constant, and all that tells two blocks apart.
+            text = source.statementText();
+            queryId = fingerprint.id() ^ text.hashCode();
+        }
     }
 
     private @Nullable StatementSource preparedBy(StatementSource source) {
@@ -76,10 +86,11 @@ public final class StatementTracking {
     }
 
     /// Adds the current statement's finished portal to `pg_stat_statements`.
-    void record(Portal portal) {
+    void record(Portal portal, RunningStatement finished) {
         if (isRepeated
                 || !context.node.catalog().tracksStatements()
-                || !context.client.isCounted()) {
+                || !context.client.isCounted()
+                || !isTracked(portal.compiled.source().statement())) {
             return;
         }
         if (queryId == 0) {
@@ -94,8 +105,32 @@ public final class StatementTracking {
                     queryId,
                     text,
                     portal.spentNanos,
-                    portal.sentRows);
+                    finished.isCounted() ? portal.sentRows : rowsIn(finished.tag()));
         }
+    }
+
+    private boolean isTracked(Statement statement) {
+        if (context.settings.getCached("pg_stat_statements.track").equals("none")) {
+            return false;
+        }
+        return switch (statement) {
+            // PREPARE would add a second row with the text of its executions.
+            case SessionStmt.PrepareStmt _ -> false;
+            case PreparableStmt.CallStmt _ -> tracksUtilities();
+            case PreparableStmt _, SessionStmt.ExecuteStmt _ -> true;
+            default -> tracksUtilities();
+        };
+    }
+
+    private boolean tracksUtilities() {
+        return context.settings.getCached("pg_stat_statements.track_utility").equals("on");
+    }
+
+    /// Returns the count at the end of a command tag such as `COPY 3`, or 0 if it has none.
+    private static long rowsIn(String tag) {
+        return Character.isDigit(tag.charAt(tag.length() - 1))
+                ? Long.parseLong(tag, tag.lastIndexOf(' ') + 1, tag.length(), 10)
+                : 0;
     }
 
     /// Returns the id that EXPLAIN VERBOSE shows for the statement within `source`; 0 for none.

@@ -70,6 +70,8 @@ final class SettingEffects {
                     "min_parallel_index_scan_size",
                     "min_parallel_table_scan_size",
                     "parallel_leader_participation",
+                    "pg_stat_statements.track",
+                    "pg_stat_statements.track_utility",
                     "pg_trgm.similarity_threshold",
                     "pg_trgm.strict_word_similarity_threshold",
                     "pg_trgm.word_similarity_threshold",
@@ -114,6 +116,7 @@ final class SettingEffects {
                     Map.entry("log_planner_stats", "off"),
                     Map.entry("log_statement_stats", "off"),
                     Map.entry("password_encryption", "scram-sha-256"),
+                    Map.entry("pg_stat_statements.track_planning", "off"),
                     Map.entry("plpgsql.extra_errors", "none"),
                     Map.entry("plpgsql.extra_warnings", "none"),
                     Map.entry("plpgsql.print_strict_params", "off"),
@@ -134,11 +137,15 @@ final class SettingEffects {
     private static final Set<String> PRELOADS =
             Set.of("session_preload_libraries", "shared_preload_libraries");
 
+    private static final String TRACKED_STATEMENTS = "pg_stat_statements.track";
+
     private SettingEffects() {}
 
     /// Returns whether a setting takes only some of the values that PostgreSQL takes.
     static boolean isRestricted(String name) {
-        return FIXED.containsKey(name) || PRELOADS.contains(name);
+        return FIXED.containsKey(name)
+                || PRELOADS.contains(name)
+                || name.equals(TRACKED_STATEMENTS);
     }
 
     /// Returns the only value that the setting can have, or null if it is not fixed.
@@ -151,6 +158,10 @@ final class SettingEffects {
     static String supportedValue(String name, String value, Consumer<String> warn) {
         if (PRELOADS.contains(name)) {
             return BuiltInLibraries.retain(value, warn);
+        }
+        if (name.equals(TRACKED_STATEMENTS) && value.equals("all")) {
+            warn.accept("parameter \"" + name + "\" becomes \"top\": \"all\" is not supported");
+            return "top";
         }
         var fixed = FIXED.get(name);
         if (fixed != null && !fixed.equalsIgnoreCase(value.replace("\"", ""))) {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the errors for violated constraints of one table. Drivers read the names from the error's
@@ -47,6 +48,7 @@ final class ConstraintViolations {
     SqlException notNull(Column column, @Nullable Object[] row) {
         return ValueErrors.nullInColumn(column.name(), table.name())
                 .withDetail(failingRow(row))
+                .aboutColumns(columnNames())
                 .about(schema(), table.name(), column.name(), null, null);
     }
 
@@ -65,6 +67,7 @@ final class ConstraintViolations {
                         "new row for relation \"%s\" violates check constraint \"%s\""
                                 .formatted(table.name(), constraint.name()))
                 .withDetail(failingRow(row))
+                .aboutColumns(columnNames())
                 .about(schema(), table.name(), null, null, constraint.name());
     }
 
@@ -77,7 +80,8 @@ final class ConstraintViolations {
                     new SqlException(
                                     SqlState.WITH_CHECK_OPTION_VIOLATION,
                                     "new row violates check option for view \"" + name + "\"")
-                            .withDetail(failingRow(row));
+                            .withDetail(failingRow(row))
+                            .aboutColumns(columnNames());
             case INSERTED_ROW, UPDATED_ROW -> denied("new" + policy);
             case CONFLICTING_ROW -> denied("new" + policy + " (USING expression)");
             case MERGE_UPDATE, MERGE_DELETE -> denied("target" + policy + " (USING expression)");
@@ -95,6 +99,7 @@ final class ConstraintViolations {
                         "new row for relation \"%s\" violates partition constraint"
                                 .formatted(partition.name()))
                 .withDetail(failingRow(row))
+                .aboutColumns(columnNames())
                 .about(schema(), partition.name(), null, null, null);
     }
 
@@ -153,6 +158,7 @@ final class ConstraintViolations {
                         mayShow(index.parts().stream().map(Index.Part::column).toList())
                                 ? "Key %s already exists.".formatted(key(index, values))
                                 : null)
+                .aboutColumns(columnNames())
                 .about(schema(), table.name(), null, null, index.name());
     }
 
@@ -194,6 +200,7 @@ final class ConstraintViolations {
                                 : isInBuild
                                         ? "Key conflicts exist."
                                         : "Key conflicts with existing key.")
+                .aboutColumns(columnNames())
                 .about(schema(), table.name(), null, null, index.name());
     }
 
@@ -248,6 +255,10 @@ final class ConstraintViolations {
     /// of the table that the statement names.
     void showRowsAs(ConstraintViolations named, ColumnMap columns) {
         shownRow = row -> named.ownRow(columns.toParent(row));
+    }
+
+    Stream<String> columnNames() {
+        return table.columns().stream().map(Column::name);
     }
 
     private @Nullable String failingRow(@Nullable Object[] row) {

@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.MeasuredTriggers;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.row.LargeValue;
@@ -181,7 +182,10 @@ final class ForeignKeyChecks {
             var check =
                     new Action(
                             identity,
-                            key -> checkParent(constraint, layout, key),
+                            measured(
+                                    constraint,
+                                    layout,
+                                    key -> checkParent(constraint, layout, key)),
                             (key, locks) -> parents.predictLock(constraint, layout, key, locks));
             queueCheck(constraint, layout.table().oid(), check, values);
         }
@@ -315,14 +319,32 @@ final class ForeignKeyChecks {
         int mode = writes ? TableLockMode.ROW_EXCLUSIVE : TableLockMode.ROW_SHARE;
         return new Action(
                 new Identity(kind, reference.constraint.oid(), parent),
-                arguments -> {
-                    int child = reference.child.oid();
-                    var _ = currentTables.lock(child, mode);
-                    var still = currentTables.find(child, reference.constraint);
-                    if (still != null) {
-                        action.accept(still, arguments);
-                    }
-                });
+                measured(
+                        reference.constraint,
+                        parent,
+                        arguments -> {
+                            int child = reference.child.oid();
+                            var _ = currentTables.lock(child, mode);
+                            var still = currentTables.find(child, reference.constraint);
+                            if (still != null) {
+                                action.accept(still, arguments);
+                            }
+                        }));
+    }
+
+    /// Lets EXPLAIN ANALYZE show a check or an action as PostgreSQL shows a foreign key's trigger.
+    private Consumer<@Nullable Object[]> measured(
+            Constraint key, TableLayout written, Consumer<@Nullable Object[]> body) {
+        var triggers = execution.measuredTriggers();
+        if (triggers == null) {
+            return body;
+        }
+        var name = new MeasuredTriggers.Name(key.name(), written.table().name(), true);
+        return arguments -> {
+            long start = System.nanoTime();
+            body.accept(arguments);
+            triggers.add(name, start);
+        };
     }
 
     private void runAction(

@@ -220,8 +220,8 @@ final class ParentCheck {
             reportMissing(constraint, child, parent, values);
             return;
         }
-        ImplicitScans.count(index.index(), 1, execution);
         if (known.contains(Key.wrap(entry))) {
+            ImplicitScans.count(index.index(), 1, execution);
             return;
         }
         Runnable check =
@@ -235,10 +235,16 @@ final class ParentCheck {
                         remember(entry);
                     }
                 };
-        if (lockPipelined(layout, index, entry, check)) {
-            remember(entry);
-        } else {
-            check.run();
+        boolean isFound = false;
+        try {
+            if (lockPipelined(layout, index, entry, check)) {
+                remember(entry);
+            } else {
+                check.run();
+            }
+            isFound = true;
+        } finally {
+            ImplicitScans.count(index.index(), isFound ? 1 : 0, execution);
         }
     }
 
@@ -320,6 +326,7 @@ final class ParentCheck {
         if (!isChangeable || keys.isReferredTo(child.table(), constraint, values)) {
             var violations = new ConstraintViolations(child, execution);
             throw violation(constraint, child)
+                    .aboutColumns(violations.columnNames())
                     .withDetail(
                             "%s is not present in table \"%s\"."
                                     .formatted(

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -9,6 +10,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.index.TokenIndex;
 import dev.mainstay.sql.index.TokenQuery;
 import dev.mainstay.sql.plan.IndexBoundValues;
+import dev.mainstay.sql.plan.IndexRecheck;
 import dev.mainstay.sql.plan.tree.IndexCondition;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
@@ -34,6 +36,10 @@ final class TokenScan implements Rows {
     private final TokenIndex tokens;
     private final ScanProjection shape;
     private final Evaluator filter;
+
+    /// The part of the filter that repeats the index conditions; null unless the scan is measured.
+    private final @Nullable Evaluator recheck;
+
     private final List<Evaluator[]> operands = new ArrayList<>();
 
     /// The operands' values when the search began. The filter rechecks against these, also if the
@@ -68,6 +74,10 @@ final class TokenScan implements Rows {
             }
         }
         filter = Evaluators.condition(plan.filter(), known, execution);
+        recheck =
+                actual == null
+                        ? null
+                        : Evaluators.condition(IndexRecheck.of(plan).recheck(), known, execution);
     }
 
     @Override
@@ -102,11 +112,25 @@ final class TokenScan implements Rows {
             if (row != null && filter.isTrue(row, Evaluator.NO_ROW)) {
                 return shape.complete(row);
             }
-            if (actual != null) {
+            if (actual != null && row != null && passesRecheck(row)) {
                 actual.removedByFilter++;
+            } else if (actual != null) {
+                actual.removedByRecheck++;
             }
         }
         return null;
+    }
+
+    private boolean passesRecheck(@Nullable Object[] row) {
+        try {
+            return Objects.requireNonNull(recheck).isTrue(row, Evaluator.NO_ROW);
+        } catch (SqlException e) {
+            if (e.isInterrupt()) {
+                throw e;
+            }
+            // Another condition has rejected the row before the filter came to this one.
+            return true;
+        }
     }
 
     private TokenQuery query() {

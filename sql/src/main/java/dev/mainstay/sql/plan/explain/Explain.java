@@ -32,7 +32,9 @@ public final class Explain {
     /// What it took to convert the result rows for the client.
     public record Serialization(double millis, long kilobytes, String format) {}
 
-    public record TriggerTime(String name, String table, double millis, long calls) {}
+    /// @param isConstraint whether `name` is that of a foreign key
+    public record TriggerTime(
+            String name, String table, boolean isConstraint, double millis, long calls) {}
 
     /// Returns a plan as `auto_explain` logs it: below a heading, and not as an element of a list.
     /// The other parameters are those of [#lines].

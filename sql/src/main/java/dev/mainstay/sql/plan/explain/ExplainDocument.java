@@ -64,7 +64,11 @@ final class ExplainDocument {
 
     private Map<String, Object> trigger(Explain.TriggerTime trigger) {
         var fields = new LinkedHashMap<String, Object>();
-        fields.put("Trigger Name", trigger.name());
+        fields.put(
+                "Trigger Name", trigger.isConstraint() ? "RI_ConstraintTrigger" : trigger.name());
+        if (trigger.isConstraint()) {
+            fields.put("Constraint Name", trigger.name());
+        }
         fields.put("Relation", trigger.table());
         if (options.hasTiming()) {
             fields.put("Time", number(trigger.millis(), 3));

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// node below it.
 final class ExplainNode {
 
-    private static final Set<String> COUNTED_FILTERS =
-            Set.of("Filter", "Join Filter", "Conflict Filter");
+    /// The label of each condition whose rejected rows are counted, and the label of that count.
+    private static final Map<String, String> COUNTS =
+            Map.of(
+                    "Filter", "Rows Removed by Filter",
+                    "Join Filter", "Rows Removed by Join Filter",
+                    "Conflict Filter", "Rows Removed by Conflict Filter",
+                    "Index Cond", "Rows Removed by Index Recheck");
 
     /// The node's heading, such as `Nested Loop Left Join`; for a scan without the table.
     final String title;
@@ -95,8 +99,8 @@ final class ExplainNode {
         var fields = new LinkedHashMap<String, Object>();
         details.forEach((label, value) -> {
             fields.put(label, value);
-            var removed = "Rows Removed by " + label;
-            if (COUNTED_FILTERS.contains(label) && (showsZero || notes.containsKey(removed))) {
+            var removed = COUNTS.get(label);
+            if (removed != null && (showsZero || notes.containsKey(removed))) {
                 fields.put(removed, notes.getOrDefault(removed, "0"));
             }
         });

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.PastTable;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.plan.IndexRecheck;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.plan.tree.PlanTree;
 import dev.mainstay.sql.plan.tree.TidLookup;
@@ -238,7 +239,7 @@ final class ExplainNodeBuilder {
                 node.detail("Bitmap Cond", bounds);
             }
         }
-        return on(node, plan.table(), plan.alias(), plan, plan.filter());
+        return on(node, plan.table(), plan.alias(), plan, IndexRecheck.of(plan).filter());
     }
 
     private ExplainNode join(Plan plan) {

@@ -42,7 +42,9 @@ final class TextLayout {
                             : "";
             add(
                     0,
-                    "Trigger " + trigger.name() + (namesTables ? " on " + trigger.table() : ""),
+                    (trigger.isConstraint() ? "Trigger for constraint " : "Trigger ")
+                            + trigger.name()
+                            + (namesTables ? " on " + trigger.table() : ""),
                     time + "calls=" + trigger.calls());
         }
         var sent = summary.serialization();
