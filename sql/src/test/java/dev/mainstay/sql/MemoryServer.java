@@ -172,7 +172,7 @@ public final class MemoryServer implements Server {
         }
 
         /// Sets the number of the node, which is part of the process ids of its sessions.
-        Builder node(int node) {
+        public Builder node(int node) {
             this.node = node;
             return this;
         }

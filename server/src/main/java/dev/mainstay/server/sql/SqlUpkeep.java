@@ -22,6 +22,7 @@ import dev.mainstay.sql.change.ChangeLogSwitch;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.maintenance.AutoAnalyze;
 import dev.mainstay.sql.maintenance.IndexUpgrade;
 import dev.mainstay.sql.maintenance.VectorUpkeep;
@@ -297,7 +298,7 @@ final class SqlUpkeep implements AutoCloseable {
                         .forEach((name, value) -> {
                             if (!SettingRules.isRefused(
                                     name.replaceFirst(RoleSettings.ON_MEMBER + ".*", ""), value)) {
-                                settings.put(whose + name, value);
+                                settings.put(whose + name, Secrets.shownSetting(name, value));
                             }
                         });
             }

@@ -35,12 +35,18 @@ public final class DevServer {
     }
 
     private static Sessions sessions(MemoryReplica replica, int limit, List<String> followers) {
+        return sessions(replica, limit, followers, 0);
+    }
+
+    /// @param node the number that is part of each process id
+    static Sessions sessions(MemoryReplica replica, int limit, List<String> followers, int node) {
         var transactions = replica.newTransactionManager();
         var made = new CompletableFuture<Sessions>();
         var server =
                 MemoryServer.over(transactions)
                         .cluster(new OneNodeCluster(replica, followers, made::join))
                         .member("n1")
+                        .node(node)
                         .maxSessions(limit)
                         .start();
         replica.setCounting(server.engine()::serveSequenceRequest);

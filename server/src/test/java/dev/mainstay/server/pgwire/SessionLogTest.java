@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.log.LogRecord;
+import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.StringReader;
@@ -27,7 +28,8 @@ class SessionLogTest {
 
     @BeforeAll
     static void open() throws IOException, SQLException {
-        var sessions = DevServer.sessions(50);
+        // The process ids of this node have ten digits, like those of most real nodes.
+        var sessions = DevServer.sessions(new MemoryReplica(), 50, List.of(), 2_000);
         server = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
         sessions.log.sendTo(record -> LINES.addAll(record.lines()));
         try (var connection = connect("")) {

@@ -70,6 +70,11 @@ public final class Secrets {
         return cut(text, find(BEFORE_SECRET, text, true));
     }
 
+    /// Returns the part of a setting's value that the audit log and `ha.events` may show.
+    public static String shownSetting(String name, String value) {
+        return name.toLowerCase(Locale.ROOT).endsWith("password") ? "..." : shownValue(value);
+    }
+
     /// Returns the plan of a sensitive statement without the contents of its strings.
     public static String withoutStrings(String plan) {
         return STRING.matcher(plan).replaceAll("'...'");

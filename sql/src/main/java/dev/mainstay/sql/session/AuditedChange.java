@@ -85,7 +85,8 @@ public record AuditedChange(String tag, String detail) {
         return switch (set.kind()) {
             case RESET_ALL -> "all are reset";
             case RESET, DEFAULT -> set.text() + " is reset";
-            case VALUE, CURRENT, MULTI -> Secrets.shownValue(set.text() + " = " + value);
+            case VALUE, CURRENT, MULTI ->
+                    set.text() + " = " + Secrets.shownSetting(set.text(), value);
         };
     }
 }

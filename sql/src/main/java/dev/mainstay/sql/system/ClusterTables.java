@@ -262,7 +262,7 @@ final class ClusterTables {
                     new SystemRowBuilder(13)
                             .text(node.name())
                             .text(node.role())
-                            .text(state(node))
+                            .text(node.role().equals("candidate") ? "waiting" : state(node))
                             .value(node.isUp() ? node.term() : null)
                             .value(node.lsn())
                             .value(node.isUp() ? node.lagEntries() : null)
