@@ -2,6 +2,8 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -48,11 +50,11 @@ class DumpGuardTest {
         ask("create role app; create table t (); grant all on t to app");
         assertThat(ask(acl)).startsWith("app=arwdDxt/postgres");
         assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
-        assertThat(warningsFor("pg_dump", "15", OPENING, OPENING))
-                .singleElement()
-                .asString()
-                .contains("GRANT ALL");
-        assertThat(warningsFor("pg_dump", "18", OPENING, OPENING)).isEmpty();
+
+        ask("revoke delete on t from app");
+        assertThat(ask(acl)).startsWith("app=arwDxt/postgres");
+        assertThat(warningsFor("pg_dump", "15", OPENING, OPENING)).singleElement().asString().contains("MAINTAIN");
+        assertThat(warningsFor("pg_dump", "18", OPENING)).isEmpty();
 
         ask("revoke all on t from app; grant select, maintain on t to app");
         assertThat(ask(acl)).startsWith("app=rm/postgres");
@@ -62,6 +64,41 @@ class DumpGuardTest {
                 .contains("MAINTAIN");
         assertThat(warningsFor("vacuumdb", "15", OPENING)).isEmpty();
         assertThat(warningsFor("app", "15", "select 1", OPENING)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app", "postgres"})
+    void aRevokedMaintain_isWarnedOf_sinceAnOlderDumpWritesAll(String role) {
+        ask("create role app; create table t (); grant all on t to app; revoke maintain on t from " + role);
+        assertThat(warningsFor("pg_dump", "15", OPENING)).hasSize(1);
+        ask("grant all on t to " + role);
+        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+    }
+
+    @Test
+    void pgDump_seesEveryMaintain_untilItsTransactionEnds() {
+        ask("create role app; create table t (); grant all on t to app; alter default privileges grant all on tables to app");
+        var tables = "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, c.relacl, acldefault('r', relowner) FROM pg_class c";
+        var shown = "{postgres=arwdDxt/postgres,app=arwdDxt/postgres}";
+        var dumped = shown.replace("t/", "tm/");
+        var client = new TextClient();
+        try (var session = server.open(client)) {
+            assertThat(client.ask(session, "select relacl from pg_class")).contains(shown);
+            client.ask(session, "begin");
+            assertThat(client.ask(session, tables)).contains(dumped).doesNotContain("Dxt/");
+            assertThat(client.ask(session, "select defaclacl from pg_default_acl")).contains(dumped);
+            assertThat(ask("select relacl from pg_class")).contains(shown);
+            client.ask(session, "commit");
+            assertThat(client.ask(session, "select defaclacl from pg_default_acl")).contains(shown);
+        }
+    }
+
+    @Test
+    void anIdentityThatBindsPartitions_isWarnedOf() {
+        ask("create table t (id int generated always as identity) partition by hash (id)");
+        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+        ask("set ha.ddl_rules = 17; alter table t alter id set generated always");
+        assertThat(warningsFor("pg_dump", "15", OPENING)).singleElement().asString().contains("GENERATED ALWAYS");
     }
 
     @Test
@@ -93,6 +130,8 @@ class DumpGuardTest {
         assertThat(warningsFor("nightly", "15", MEMBERSHIPS))
                 .containsExactly(
                         "a dump of the roles lacks: GRANT a TO b WITH INHERIT true, SET false");
+        var drg = "SELECT m.rolname AS \"Role name\", CASE WHEN m.rolinherit THEN 'INHERIT' END FROM pg_roles m";
+        assertThat(warningsFor("psql", "15", drg)).containsExactly("this list lacks: GRANT a TO b WITH INHERIT true, SET false");
     }
 
     @Test

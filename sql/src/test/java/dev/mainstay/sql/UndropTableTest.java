@@ -509,6 +509,25 @@ class UndropTableTest {
     }
 
     @Test
+    void maintainAndTheIdentityOfPartitions_comeBack_underAnyRules() {
+        db.run("""
+                create role app; create role job; set ha.ddl_rules = 17;
+                create table t (k int generated always as identity) partition by list (k);
+                create table part partition of t default; grant all on t, part to app with grant option;
+                reset ha.ddl_rules; revoke delete on t from app; grant maintain on t to job;
+                revoke maintain on t from postgres; revoke grant option for select on part from app\
+                """);
+        var acls = "select relacl from pg_class where relname in ('t', 'part') order by relname";
+        var both = acls + "; set ha.postgres_version = 18; " + acls + "; reset ha.postgres_version";
+        var before = db.run(both);
+        db.run("drop table t");
+        assertThat(undrop("'t'")).isEqualTo("CALL");
+        assertThat(db.run(both)).isEqualTo(before);
+        assertThat(db.ask("insert into part values (1)")).startsWith("! 428C9");
+        assertThat(db.run("show ha.ddl_rules")).isEqualTo("auto");
+    }
+
+    @Test
     void onlyTheLastOwner_mayCallIt_andOnlyForATableThatWasDropped() {
         db.run(
                 """

@@ -195,6 +195,9 @@ public enum Feature {
     /// to 18.
     NEWER_PRIVILEGES(4, "a privilege or predefined role of PostgreSQL 16 or later"),
 
+    /// Identity columns whose GENERATED ALWAYS also holds for a write that names a partition.
+    PARTITION_IDENTITY(4, "an identity column that binds partitions"),
+
     /// A load stores the rows of a table without a primary key under the keys that one would give
     /// them, so that adding the key moves no row.
     PRESUMED_KEYS(4, "a primary key that is added without a rewrite"),

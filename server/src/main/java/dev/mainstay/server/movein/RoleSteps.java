@@ -3,6 +3,7 @@ package dev.mainstay.server.movein;
 import static dev.mainstay.server.movein.SqlConnection.identifier;
 import static dev.mainstay.server.movein.SqlConnection.literal;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.setting.NameList;
 import dev.mainstay.sql.setting.ServerVersion;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ final class RoleSteps {
         reader.addMemberships();
         reader.addDatabase();
         reader.addVersion(target);
+reader.addRules();
         source.rows(SETTINGS).forEach(reader::addSetting);
         return reader.steps;
     }
@@ -147,6 +149,14 @@ final class RoleSteps {
     private void addDatabase() {
         var named = "WITH named (target) AS (VALUES (" + literal(database) + ")) ";
         steps.add(new SchemaStep("DATABASE", database, source.value(named + DATABASE), false));
+    }
+
+    /// Lets the schema, and the application's later migrations, mean what they do in the source.
+    private void addRules() {
+        if (source.majorVersion() >= 17) {
+            var sql = "ALTER DATABASE %s SET %s = %d; SET LOCAL %2$s = %3$d".formatted(identifier(database), DdlRules.SETTING, Math.min(source.majorVersion(), 18));
+            steps.add(new SchemaStep("SETTING", DdlRules.SETTING, sql, true));
+        }
     }
 
     /// Lets the database report the version that is nearest to the source's, as its clients expect.

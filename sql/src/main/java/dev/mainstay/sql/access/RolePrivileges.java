@@ -1,5 +1,6 @@
 package dev.mainstay.sql.access;
 
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
@@ -103,8 +104,7 @@ public final class RolePrivileges {
             return true;
         }
         boolean isOwner = roles().contains(target.owner);
-        if (privilege == AclPrivilege.MAINTAIN
-                && (isOwner || (!withOption && roles().contains(BuiltInObjects.MAINTAINERS)))) {
+        if (privilege == AclPrivilege.MAINTAIN && maintainsWithoutGrant(target, isOwner, withOption)) {
             return true;
         }
         for (var grant : grants(target)) {
@@ -118,6 +118,13 @@ public final class RolePrivileges {
             }
         }
         return false;
+    }
+
+    private boolean maintainsWithoutGrant(Target target, boolean isOwner, boolean withOption) {
+        return withOption
+                ? isOwner
+                : roles().contains(BuiltInObjects.MAINTAINERS)
+                        || (isOwner && !MaintainGrants.isRevokedFrom(target.owner, grants(target)));
     }
 
     /// Returns whether the role may run VACUUM, ANALYZE, REINDEX, CLUSTER and REFRESH on a

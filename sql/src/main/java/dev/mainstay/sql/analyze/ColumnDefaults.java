@@ -54,7 +54,7 @@ final class ColumnDefaults {
                             : target.expression() instanceof Expr.Default
                                     || isAllDefault(scope, target.expression());
             if (target != null && !isDefault) {
-                isDefault = checkWritable(column, isInsert, override);
+                isDefault = checkWritable(scope.analysis, relation, column, isInsert, override);
             }
             if (column.isGenerated()) {
                 if (target != null) {
@@ -125,8 +125,7 @@ final class ColumnDefaults {
     }
 
     /// Throws 428C9 for a GENERATED ALWAYS column.
-    static void checkUpdate(Column column) {
-        checkWritable(column, false, OverridingKind.NOT_SET);
+    static void checkUpdate(AnalysisState analysis, Relation table, Column column) { checkWritable(analysis, table, column, false, OverridingKind.NOT_SET);
     }
 
     private static @Nullable Target find(List<Target> targets, int attribute) {
@@ -140,13 +139,14 @@ final class ColumnDefaults {
 
     /// Throws 428C9 if the column accepts no explicit value. Returns true if OVERRIDING USER VALUE
     /// discards the value.
-    private static boolean checkWritable(Column column, boolean isInsert, OverridingKind override) {
+    private static boolean checkWritable(AnalysisState analysis, Relation table, Column column, boolean isInsert, OverridingKind override) {
+var identity = InheritanceTree.obeyedIdentity(analysis.catalog, table, column);
         boolean isUserValue = isInsert && override == OverridingKind.USER_VALUE;
-        if (column.identity() != IdentityKind.NONE && isUserValue) {
+        if (identity != IdentityKind.NONE && isUserValue) {
             return true;
         }
         boolean isAlways =
-                column.identity() == IdentityKind.ALWAYS && override != OverridingKind.SYSTEM_VALUE;
+                identity == IdentityKind.ALWAYS && override != OverridingKind.SYSTEM_VALUE;
         if (!isAlways && !column.isGenerated()) {
             return false;
         }

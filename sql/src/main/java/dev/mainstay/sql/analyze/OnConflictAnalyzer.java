@@ -59,7 +59,7 @@ final class OnConflictAnalyzer {
         }
         scope.namespace.add(shown(scope, table, excluded).visible(true, false));
         var targets = UpdateAnalyzer.assignments(scope, table, conflict.targetList());
-        checkWritable(table.relation(), targets);
+        checkWritable(scope.analysis, table.relation(), targets);
         var where =
                 conflict.whereClause() == null
                         ? null
@@ -88,10 +88,10 @@ final class OnConflictAnalyzer {
         return TargetTables.shown(scope, view.relation(), "excluded", entry, opened.columns());
     }
 
-    private static void checkWritable(Relation relation, List<Query.Target> targets) {
+    private static void checkWritable(AnalysisState analysis, Relation relation, List<Query.Target> targets) {
         for (var target : targets) {
             if (!(target.expression() instanceof Expr.Default)) {
-                ColumnDefaults.checkUpdate(relation.column(target.attribute()));
+                ColumnDefaults.checkUpdate(analysis, relation, relation.column(target.attribute()));
             }
         }
     }

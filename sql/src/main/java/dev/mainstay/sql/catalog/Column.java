@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param settings those of SET STATISTICS, STORAGE, COMPRESSION (by these names in lower case) and
 ///   SET (…); only shown
 /// @param isVirtual whether a generated column is computed when it is read. Rows hold a null for it
+/// @param bindsPartitions whether a write that names a partition obeys GENERATED ALWAYS of this
+///   identity column, as since PostgreSQL 17
 @Copyable
 public record Column(
         int number,
@@ -31,8 +33,7 @@ public record Column(
         int dimensions,
         Map<String, String> settings,
         boolean isVirtual,
-        NotNull notNull)
-        implements ColumnBuilder.With {
+        NotNull notNull, boolean bindsPartitions) implements ColumnBuilder.With {
 
     /// Returns a new column that may be null, and has no default and no collation.
     public static Column of(int number, String name, int type) {
@@ -51,10 +52,10 @@ public record Column(
                 0,
                 Map.of(),
                 false,
-                NotNull.PLAIN);
-    }
+                NotNull.PLAIN, false);
+}
 
-    /// Returns whether the column has a NOT NULL constraint, which need not be valid.
+/// Returns whether the column has a NOT NULL constraint, which need not be valid.
     public boolean rejectsNull() {
         return isNotNull || notNull.isNotValid();
     }

@@ -12,8 +12,21 @@ public record Grants(int catalog, int object, int column, List<Grant> list)
     /// One ACL item, with privileges in PostgreSQL's letters, such as `arw`.
     ///
     /// @param grantee a role, or 0 for PUBLIC
+    /// @param privileges may also hold the marks of [MaintainGrants]
     /// @param options the privileges that are held WITH GRANT OPTION
-    public record Grant(int grantee, int grantor, String privileges, String options) {}
+    public record Grant(int grantee, int grantor, String privileges, String options) {
+
+        /// Returns whether a role has granted this to itself.
+        public boolean isOwnOf(int role) {
+            return grantee == role && grantor == role;
+        }
+
+        /// Returns a copy that lacks some privileges with their grant options, and further options.
+        public Grant without(String lessPrivileges, String lessOptions) {
+            return new Grant(grantee, grantor, Privileges.without(privileges, lessPrivileges),
+                    Privileges.without(options, lessPrivileges + lessOptions));
+        }
+    }
 
     @Override
     public Key key() {

@@ -131,14 +131,31 @@ public final class InheritanceTree {
         return constraint.kind() == ConstraintKind.CHECK && !constraint.isNoInherit();
     }
 
+    /// Returns the identity column that a column is itself, or that it shares with an ancestor of its
+    /// partition; else null.
+    public static @Nullable Column identityColumn(CatalogView catalog, Relation table, Column column) {
+        if (column.identity() != IdentityKind.NONE) {
+            return column;
+        }
+        var parent = column.isDropped() || column.defaultText() != null ? null : partitionedParent(catalog, table);
+        var above = parent == null ? null : parent.column(column.name());
+        return parent == null || above == null ? null : identityColumn(catalog, parent, above);
+    }
+
     /// Returns the identity that a column has itself, or shares with an ancestor of its partition.
     public static IdentityKind identity(CatalogView catalog, Relation table, Column column) {
-        var parent =
-                column.identity() == IdentityKind.NONE ? partitionedParent(catalog, table) : null;
-        var above = parent == null || column.isDropped() ? null : parent.column(column.name());
-        return parent == null || above == null || column.defaultText() != null
-                ? column.identity()
-                : identity(catalog, parent, above);
+        var source = identityColumn(catalog, table, column);
+        return source == null ? IdentityKind.NONE : source.identity();
+    }
+
+    /// Returns the identity that a write to this table obeys. An ancestor's GENERATED ALWAYS counts
+    /// as BY DEFAULT unless it binds the partitions.
+    public static IdentityKind obeyedIdentity(CatalogView catalog, Relation table, Column column) {
+        var source = identityColumn(catalog, table, column);
+        if (source == null) {
+            return IdentityKind.NONE;
+        }
+        return column.identity() != IdentityKind.NONE || source.bindsPartitions() ? source.identity() : IdentityKind.BY_DEFAULT;
     }
 
     /// Returns the sequence of an identity column, which a partition shares with its ancestors; or

@@ -18,14 +18,8 @@ public final class Privileges {
         return kind == AclKind.RELATION ? all(kind) + MAINTAIN : all(kind);
     }
 
-    /// Returns whether the letters are those of GRANT ALL on a table. The catalogs show such a
-    /// grant as PostgreSQL 15 does, without MAINTAIN.
-    public static boolean hidesMaintain(String letters) {
-        return letters.equals(grantable(AclKind.RELATION));
-    }
-
     /// Returns the letters of the privileges that a kind of object has in PostgreSQL 15, which are
-    /// those in the owner's default grant. An owner needs no grant of MAINTAIN.
+    /// those in the owner's default grant. [MaintainGrants] says when an owner has MAINTAIN.
     public static String all(AclKind kind) {
         return switch (kind) {
             case COLUMN -> "arwx";
@@ -62,25 +56,6 @@ public final class Privileges {
             grants.add(new Grant(owner, owner, all(kind), ""));
         }
         return List.copyOf(grants);
-    }
-
-    /// Adds MAINTAIN to the owner's own grant if that has all other privileges of a table.
-    public static List<Grant> withMaintainOf(int owner, List<Grant> grants) {
-        var others = all(AclKind.RELATION);
-        return grants.stream()
-                .map(grant ->
-                        grant.grantee() == owner
-                                        && grant.grantor() == owner
-                                        && grant.privileges().equals(others)
-                                ? new Grant(
-                                        owner,
-                                        owner,
-                                        others + MAINTAIN,
-                                        grant.options().equals(others)
-                                                ? others + MAINTAIN
-                                                : grant.options())
-                                : grant)
-                .toList();
     }
 
     /// Returns the letters in display order, without duplicates.

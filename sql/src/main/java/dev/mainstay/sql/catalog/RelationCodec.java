@@ -202,6 +202,7 @@ final class RelationCodec {
                 .since(Feature.VIRTUAL_COLUMNS)
                 .flag(column.isVirtual());
         NotNull.write(to, column.notNull());
+to.since(Feature.PARTITION_IDENTITY).flag(column.bindsPartitions());
     }
 
     private static Column column(CatalogFieldReader from) {
@@ -221,7 +222,7 @@ final class RelationCodec {
                         from.number(),
                         from.texts(),
                         from.flag(),
-                        NotNull.read(from));
+                        NotNull.read(from), from.flag());
         // Equal settings may be in another order, which users see.
         return column.settings().isEmpty() ? SharedParts.of(column) : column;
     }

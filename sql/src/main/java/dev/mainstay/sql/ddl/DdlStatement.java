@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.QualifiedName;
@@ -175,6 +176,11 @@ public final class DdlStatement {
 
     public UserIdentity identity() {
         return context.env().session().identity();
+    }
+
+    /// Returns whether an identity column that this statement defines binds the partitions.
+    public boolean bindsPartitions() {
+        return backend().ddlRules().isAtLeast(DdlRules.V17) && allows(Feature.PARTITION_IDENTITY);
     }
 
     public Backend backend() {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.type.AclItem;
@@ -37,9 +38,11 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
                         ? new Grant(
                                 grant.grantee(),
                                 grant.grantor(),
-                                Privileges.sorted(grant.privileges() + more.privileges()),
+                                MaintainGrants.union(grant, more),
                                 Privileges.sorted(grant.options() + more.options()))
                         : grant);
+        changed.replaceAll(grant -> areOfSameRoles(grant, more) ? MaintainGrants.normalized(grant, owner) : grant);
+        changed.removeIf(grant -> grant.privileges().isEmpty());
         return of(changed);
     }
 
@@ -47,50 +50,13 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     public GrantList without(Grant less) {
         return changed(grant ->
                 areOfSameRoles(grant, less)
-                        ? less(grant, less.privileges(), less.options())
+                        ? grant.without(less.privileges(), less.options())
                         : grant);
     }
 
-    private static Grant less(Grant grant, String privileges, String options) {
-        return new Grant(
-                grant.grantee(),
-                grant.grantor(),
-                less(grant.privileges(), privileges),
-                less(grant.options(), privileges + options));
-    }
-
-    /// A MAINTAIN that the catalogs hide ends with the first REVOKE, so that a role which was
-    /// reduced to reading cannot lock the table.
-    private static String less(String held, String revoked) {
-        boolean endsMaintain = !revoked.isEmpty() && Privileges.hidesMaintain(held);
-        return Privileges.without(held, endsMaintain ? revoked + Privileges.MAINTAIN : revoked);
-    }
-
-    /// Revokes like [#without], for a user who sees every MAINTAIN and so keeps those that `less`
-    /// does not name.
-    public GrantList withoutExactly(Grant less) {
-        return of(Privileges.withMaintainOf(owner, grants))
-                .changed(grant ->
-                        areOfSameRoles(grant, less)
-                                ? new Grant(
-                                        grant.grantee(),
-                                        grant.grantor(),
-                                        Privileges.without(grant.privileges(), less.privileges()),
-                                        Privileges.without(
-                                                grant.options(),
-                                                less.privileges() + less.options()))
-                                : grant)
-                .withoutMaintainOfOwner();
-    }
-
-    /// Keeps the owner's full grant equal to the default one, which lacks MAINTAIN.
+    /// Keeps the owner's full grant on a table equal to the default one, which lacks MAINTAIN.
     public GrantList withoutMaintainOfOwner() {
-        return changed(grant ->
-                grant.grantee() == owner
-                                && grant.grantor() == owner
-                                && Privileges.hidesMaintain(grant.privileges())
-                        ? less(grant, Privileges.MAINTAIN, "")
-                        : grant);
+        return changed(grant -> MaintainGrants.withoutOwners(grant, owner));
     }
 
     private GrantList changed(UnaryOperator<Grant> change) {
@@ -108,10 +74,7 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     public GrantList withoutUnsupported() {
         var options = options();
         return changed(grant ->
-                less(
-                        grant,
-                        Privileges.without(grant.privileges(), options(options, grant.grantor())),
-                        ""));
+                grant.without(Privileges.without(MaintainGrants.letters(grant), options(options, grant.grantor())), ""));
     }
 
     /// Makes the owner the grantor of grants that derive from nobody. Earlier builds kept a former
@@ -129,7 +92,7 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         var others =
                 changed(grant ->
                         grant.grantee() == more.grantee()
-                                ? less(grant, "", grant.options())
+                                ? grant.without("", grant.options())
                                 : grant);
         return !Privileges.without(more.options(), options(others.options(), more.grantor()))
                 .isEmpty();
@@ -162,14 +125,12 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
 
     /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor.
     public GrantList withOwner(int next) {
-        var handed =
-                withOrphansAdopted()
-                        .changed(grant ->
+        return new GrantList(withOrphansAdopted().grants, next, ofTable).changed(grant ->
                                 new Grant(
                                         grant.grantee() == owner ? next : grant.grantee(),
                                         grant.grantor() == owner ? next : grant.grantor(),
                                         grant.privileges(),
                                         grant.options()));
-        return new GrantList(handed.grants, next, ofTable);
+        
     }
 }

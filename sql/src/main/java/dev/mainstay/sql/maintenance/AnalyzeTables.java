@@ -272,6 +272,10 @@ public final class AnalyzeTables {
                 || upkeep.owns(work.env().catalog().currentDatabase().owner())) {
             return true;
         }
+        if (upkeep.owns(relation.owner())) {
+            skip(relation.name(), "permission denied to " + what + " it");
+            return false;
+        }
         var who = relation.namespace() == BuiltInObjects.PG_CATALOG ? "superuser" : "table";
         skip(relation.name(), "only " + who + " or database owner can " + what + " it");
         return false;

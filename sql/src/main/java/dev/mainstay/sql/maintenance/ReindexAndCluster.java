@@ -276,7 +276,8 @@ public final class ReindexAndCluster {
             if (found != null
                     && (found.kind().isTable() || found.kind() == RelationKind.MATERIALIZED_VIEW)) {
                 if (!mayMaintain(found)) {
-                    throw notOwner((isIndex ? "index " : "table ") + name.relname());
+                    var what = (isIndex ? "index " : "table ") + name.relname();
+ throw owns(found.owner()) ? SqlErrors.denied("permission denied for " + what) : notOwner(what);
                 }
                 return found;
             }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.setting.Setting;
 import java.util.Collection;
@@ -43,6 +44,11 @@ public interface Backend {
 
     /// Returns whether the session seems to run a script of pg_dump or pg_dumpall.
     boolean isRestoringDump();
+
+    /// Returns whether pg_dump reads the catalogs in this transaction.
+    boolean isDumping();
+
+    DdlRules ddlRules();
 
     /// Whether the session is read-only because another node leads.
     boolean isStandby();

@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
 /// recognizes pg_dump and pg_dumpall by their queries, because a user can give them any
 /// `application_name`. One instance per session.
 ///
-/// pg_dump prints a warning only until it has sent its opening query, which pg_dump 18 sends twice.
-/// An error stops it at any time.
+/// pg_dump prints a warning only until it has sent its opening query. An error stops it at any time.
 final class DumpGuard {
 
     private static final String OPENING = "SELECT pg_catalog.set_config('search_path', '', false);";
@@ -39,6 +38,13 @@ final class DumpGuard {
                     "reindexdb",
                     "vacuumdb",
                     "vacuumlo");
+
+    /// The start of pg_dump's query for relations, the first one that reads their ACLs.
+    private static final String TABLES = "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, ";
+
+    /// The start of the query for psql's `\drg`, which derives the options of a membership from its
+    /// member if the server reports 15.
+    private static final String ROLE_GRANTS = "SELECT m.rolname AS \"";
 
     /// The start of pg_dump's query for columns, and its list of the relations in the dump.
     private static final String COLUMNS = "SELECT\na.attrelid,\na.attnum,\n";
@@ -62,8 +68,8 @@ final class DumpGuard {
 
     private final SessionContext context;
 
-    /// How many opening queries the session has sent, or -1 after any other query.
-    private int openings;
+    /// Whether the session has sent no simple query yet.
+    private boolean isFirst = true;
 
     DumpGuard(SessionContext context) {
         this.context = context;
@@ -72,13 +78,17 @@ final class DumpGuard {
     /// Looks at a simple query before it runs. Throws 0A000 if it belongs to a dump that would
     /// change or drop an object.
     void check(String query) {
-        openings = openings >= 0 && query.equals(OPENING) ? openings + 1 : -1;
-        if (openings == 1 && mayBePgDump()) {
-            warn(DumpLosses::ofDatabase);
-        } else if (openings == 2 && mayBePgDump()) {
-            warn(DumpLosses::ofNewerProgram);
+        boolean isOpening = isFirst && query.equals(OPENING);
+        isFirst = false;
+        if (context.backend.isDumping || query.startsWith(TABLES)) {
+            context.backend.isDumping = context.block.state() == TransactionBlock.State.OPEN;
+        }
+        if (isOpening && mayBePgDump()) {
+            warn(DumpLosses::ofDatabase, HINT);
         } else if (query.startsWith(MEMBERSHIPS)) {
-            warn(DumpLosses::ofRoles);
+            warn(catalog -> DumpLosses.ofRoles(catalog, "a dump of the roles"), HINT);
+        } else if (query.startsWith(ROLE_GRANTS) && query.contains("CASE WHEN m.rolinherit THEN")) {
+            warn(catalog -> DumpLosses.ofRoles(catalog, "this list"), "Connect with PGOPTIONS='-c ha.postgres_version=18'.");
         } else if (query.startsWith(COLUMNS) && isAt15()) {
             checkObjects(query);
         } else if (query.startsWith(PUBLICATIONS) && isAt15()) {
@@ -101,13 +111,13 @@ final class DumpGuard {
                 && !OTHER_PROGRAMS.contains(context.settings.get("application_name"));
     }
 
-    private void warn(Function<CatalogView, List<String>> losses) {
+    private void warn(Function<CatalogView, List<String>> losses, String hint) {
         if (isAt15()) {
             for (var loss : losses.apply(context.node.currentCatalog(context.databaseOid))) {
                 context.sendNotice(
                         new Notice(
                                 Notice.Severity.WARNING,
-                                new SqlException(SqlState.WARNING, loss).withHint(HINT)));
+                                new SqlException(SqlState.WARNING, loss).withHint(hint)));
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.DefaultGrants;
@@ -73,22 +75,20 @@ final class DumpLosses {
                 .anyMatch(one -> !one.hasGeneratedName() || !one.details().comment().isEmpty())) {
             warnings.add("this dump lacks the names and comments of NOT NULL constraints");
         }
-        if (grantedLetters(catalog).anyMatch(DumpLosses::showsMaintain)) {
+        if (grants(catalog).anyMatch(MaintainGrants::needsNewerDump)) {
             warnings.add(
-                    "this database has grants of MAINTAIN, which only pg_dump 17 or later writes");
+                    "only pg_dump 17 or later keeps who has the privilege MAINTAIN in this database");
+        }
+        if (catalog.relations().stream().filter(Relation::isPartitioned).flatMap(table -> table.columns().stream()).anyMatch(column -> column.identity() == IdentityKind.ALWAYS && column.bindsPartitions())) {
+            warnings.add("only pg_dump 17 or later keeps that the partitions in this database obey GENERATED ALWAYS");
         }
         return warnings;
     }
 
-    /// Returns what only pg_dump 18 loses. An older one writes GRANT ALL, which includes MAINTAIN.
-    static List<String> ofNewerProgram(CatalogView catalog) {
-        return grantedLetters(catalog).anyMatch(Privileges::hidesMaintain)
-                ? List.of("this dump lacks the privilege MAINTAIN that GRANT ALL has given")
-                : List.of();
-    }
-
     /// Returns one warning for each membership whose options `pg_auth_members` cannot show.
-    static List<String> ofRoles(CatalogView catalog) {
+    ///
+    /// @param reader the subject of the warnings
+    static List<String> ofRoles(CatalogView catalog, String reader) {
         var warnings = new ArrayList<String>();
         for (var object : catalog.objects(CatalogPrefix.ROLE_MEMBERSHIP)) {
             var membership = (RoleMembership) object;
@@ -96,7 +96,7 @@ final class DumpLosses {
             boolean inherits = membership.inherits(catalog);
             if (!membership.canSet() || inherits != member.inherits()) {
                 warnings.add(
-                        "a dump of the roles lacks: GRANT %s TO %s WITH INHERIT %s, SET %s"
+                        reader + " lacks: GRANT %s TO %s WITH INHERIT %s, SET %s"
                                 .formatted(
                                         IdentifierQuoting.quote(
                                                 catalog.requireRole(membership.role()).name()),
@@ -107,7 +107,7 @@ final class DumpLosses {
             if (!membership.byGrantor().isEmpty()
                     && membership.grants().stream().anyMatch(RoleMembership::isNewer)) {
                 warnings.add(
-                        "a dump of the roles names only one grantor of %s to %s"
+                        reader + " names only one grantor of %s to %s"
                                 .formatted(
                                         IdentifierQuoting.quote(
                                                 catalog.requireRole(membership.role()).name()),
@@ -154,16 +154,11 @@ final class DumpLosses {
         return String.valueOf(column.defaultText()).replaceAll("/\\*oid \\d+\\*/", "");
     }
 
-    private static Stream<String> grantedLetters(CatalogView catalog) {
+    private static Stream<Grants.Grant> grants(CatalogView catalog) {
         return Stream.of(CatalogPrefix.GRANTS, CatalogPrefix.DEFAULT_GRANTS)
                 .flatMap(kind -> catalog.objects(kind).stream())
                 .map(one ->
                         one instanceof Grants grants ? grants.list() : ((DefaultGrants) one).list())
-                .flatMap(List::stream)
-                .map(Grants.Grant::privileges);
-    }
-
-    private static boolean showsMaintain(String letters) {
-        return AclPrivilege.MAINTAIN.isIn(letters) && !Privileges.hidesMaintain(letters);
-    }
+                .flatMap(List::stream);
+}
 }

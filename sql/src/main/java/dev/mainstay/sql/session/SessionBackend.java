@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
@@ -15,6 +16,9 @@ public final class SessionBackend implements Backend {
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private final SessionContext context;
+
+    /// [DumpGuard] sets it.
+    boolean isDumping;
 
     SessionBackend(SessionContext context) {
         this.context = context;
@@ -120,6 +124,16 @@ public final class SessionBackend implements Backend {
     @Override
     public boolean isRestoringDump() {
         return context.settings.hasDumpPreamble();
+    }
+
+    @Override
+    public boolean isDumping() {
+        return isDumping;
+    }
+
+    @Override
+    public DdlRules ddlRules() {
+        return context.settings.ddlRules();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.type.Formats;
@@ -49,6 +50,9 @@ public final class SessionSettings {
 
     /// Both maps are copied on write, so a savepoint only keeps a reference.
     private record State(Map<String, String> session, Map<String, String> local) {}
+
+    /// The setting that only the scripts of pg_dump 17 or later begin with.
+    private static final String NEWER_DUMP_MARK = "transaction_timeout";
 
     private static final long KILOBYTE = 1024;
     private static final State EMPTY = new State(Map.of(), Map.of());
@@ -274,6 +278,12 @@ public final class SessionSettings {
                 put(key, Objects.requireNonNull(resetValue(key)), false);
             }
         }
+        if (state.session().containsKey(NEWER_DUMP_MARK)) {
+            // The next client of a pooled session must not get the rules of a dump.
+            var left = new HashMap<>(state.session());
+            left.remove(NEWER_DUMP_MARK);
+            enter(new State(left, state.local()));
+        }
     }
 
     private static boolean isKeptByResetAll(String key) {
@@ -452,6 +462,15 @@ public final class SessionSettings {
                 && own.containsKey("standard_conforming_strings")
                 && (own.containsKey("xmloption")
                         || own.containsKey("default_transaction_read_only"));
+    }
+
+    /// Returns the rules that the session has chosen. A script of pg_dump 17 or later is written for
+    /// such a server.
+    public DdlRules ddlRules() {
+        var chosen = DdlRules.of(getCached(DdlRules.SETTING));
+        return chosen == DdlRules.AUTO && hasDumpPreamble() && state.session().containsKey(NEWER_DUMP_MARK)
+                ? DdlRules.V17
+                : chosen;
     }
 
     private String planner() {

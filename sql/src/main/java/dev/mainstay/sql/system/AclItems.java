@@ -1,5 +1,9 @@
 package dev.mainstay.sql.system;
 
+import java.util.ArrayList;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants;
@@ -26,14 +30,7 @@ public final class AclItems {
     public static String value(Grant grant, CatalogView catalog) {
         var keys = new RoleKeys(catalog);
         var grantee = grant.grantee() == 0 ? "" : keys.key(grant.grantee());
-        var hidden =
-                !catalog.hasShape18() && Privileges.hidesMaintain(grant.privileges())
-                        ? Privileges.MAINTAIN
-                        : "";
-        int rights =
-                AclItem.rights(
-                        Privileges.without(grant.privileges(), hidden),
-                        Privileges.without(grant.options(), hidden));
+        int rights = AclItem.rights(grant.privileges(), grant.options());
         return new AclItem(grantee, keys.key(grant.grantor()), rights).value();
     }
 
@@ -41,10 +38,27 @@ public final class AclItems {
         return SystemRowBuilder.array(Oids.ACLITEM, grants, grant -> value(grant, catalog));
     }
 
-    /// Returns the ACL of an object that may be a table, whose owner has MAINTAIN without a grant.
-    public static PgArray array(List<Grant> grants, int owner, CatalogView catalog) {
-        return array(
-                catalog.hasShape18() ? Privileges.withMaintainOf(owner, grants) : grants, catalog);
+    /// Returns the ACL of a table. In the shape of PostgreSQL 15 it lacks the MAINTAIN that no GRANT
+    /// has named, except for pg_dump: since 17 it needs the letter, and before it ignores it.
+    ///
+    /// @param owner 0 for the default privileges of a schema, which only add to an ACL
+    public static PgArray ofTable(List<Grant> grants, int owner, Env env, CatalogView catalog) {
+        boolean showsAll = catalog.hasShape18() || env.session().backend().isDumping();
+        var shown = new ArrayList<Grant>();
+        for (var grant : showsAll && owner != 0 ? MaintainGrants.withOwners(grants, owner) : grants) {
+            boolean hides = !showsAll && (MaintainGrants.isImplied(grant) || grant.isOwnOf(owner));
+            var item = grant.without(MaintainGrants.IMPLIED + MaintainGrants.REVOKED + (hides ? Privileges.MAINTAIN : ""), "");
+            if (!item.privileges().isEmpty()) {
+                shown.add(item);
+            }
+        }
+        return array(shown, catalog);
+    }
+
+    static PgArray ofRelation(List<Grant> grants, Relation relation, SystemScan request) {
+        return relation.sequence() != null
+                ? array(grants, request.catalog())
+                : ofTable(grants, relation.owner(), request.env(), request.catalog());
     }
 
     /// Returns an object's ACL, or null if it has none stored.

@@ -83,7 +83,7 @@ final class ExtensionTables {
                         relation.oid(),
                         BuiltInObjects.CLASS_RELATION,
                         'i',
-                        AclItems.array(AclItems.SYSTEM, relation.owner(), request.catalog()));
+                        AclItems.ofRelation(AclItems.SYSTEM, relation, request));
             }
         }
     }
@@ -108,9 +108,7 @@ final class ExtensionTables {
                         .int4(acl.column())
                         .letter('e')
                         .value(
-                                table == null
-                                        ? AclItems.array(grants, catalog)
-                                        : AclItems.array(grants, table.owner(), catalog)));
+                                table == null || acl.column() != 0 ? AclItems.array(grants, catalog) : AclItems.ofRelation(grants, table, request)));
     }
 
     private static void initialPrivileges(

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.system;
 
+import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Collation;
@@ -190,13 +191,15 @@ final class ObjectTables {
         var catalog = request.catalog();
         for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
             if (object instanceof DefaultGrants grants) {
+ int owner = grants.namespace() == 0 ? grants.role() : 0;
+ var acl = grants.kind() == AclKind.RELATION ? AclItems.ofTable(grants.list(), owner, request.env(), catalog) : AclItems.array(grants.list(), catalog);
                 request.add(
                         new SystemRowBuilder(5)
                                 .oid(grants.oid())
                                 .oid(grants.role())
                                 .oid(grants.namespace())
                                 .letter(grants.letter())
-                                .value(AclItems.array(grants.list(), grants.role(), catalog)));
+                                .value(acl));
             }
         }
     }

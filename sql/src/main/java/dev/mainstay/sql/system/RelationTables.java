@@ -110,12 +110,12 @@ final class RelationTables {
                         .oid(hasRows ? 3 : 0)
                         .oid(hasRows ? 1 : 0);
         if (isSystem) {
-            cells.value(AclItems.array(AclItems.SYSTEM, relation.owner(), catalog));
+            cells.value(AclItems.ofRelation(AclItems.SYSTEM, relation, request));
         } else {
             cells.value(
                     grants == null
                             ? null
-                            : AclItems.array(grants.list(), relation.owner(), catalog));
+                            : AclItems.ofRelation(grants.list(), relation, request));
         }
         request.add(
                 cells.textArray(options(relation.options()))

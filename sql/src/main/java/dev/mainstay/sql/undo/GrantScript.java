@@ -2,6 +2,7 @@ package dev.mainstay.sql.undo;
 
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants.Grant;
@@ -43,7 +44,7 @@ final class GrantScript {
         var wanted = shown.grants(BuiltInObjects.CLASS_RELATION, old.oid(), 0);
         var actual = today.grants(BuiltInObjects.CLASS_RELATION, now.oid(), 0);
         if (wanted != null || actual != null) {
-            (actual == null ? defaults : actual.list()).forEach(script::revoke);
+            (actual == null ? defaults : actual.list()).forEach(grant -> script.revoke(grant, kind, now.owner()));
             script.grant(wanted == null ? defaults : wanted.list(), "", now.owner());
         }
         for (var column : old.columns()) {
@@ -59,8 +60,17 @@ final class GrantScript {
         return oid == 0 ? "PUBLIC" : quote(catalog.requireRole(oid).name());
     }
 
-    private void revoke(Grant grant) {
-        steps.add(new Step(0, "REVOKE ALL ON " + object + " FROM " + role(today, grant.grantee())));
+    /// Leaves the owner its MAINTAIN, whatever `ha.ddl_rules` makes of REVOKE ALL.
+    private void revoke(Grant grant, AclKind kind, int owner) {
+        var role = role(today, grant.grantee());
+        if (MaintainGrants.isRevoked(grant)) {
+            steps.add(new Step(0, "GRANT MAINTAIN ON " + object + " TO " + role));
+        }
+        if (kind == AclKind.RELATION && grant.grantee() == owner) {
+            add(0, "REVOKE ", Privileges.all(kind), "", " ON " + object + " FROM " + role);
+        } else {
+            steps.add(new Step(0, "REVOKE ALL ON " + object + " FROM " + role));
+        }
     }
 
     /// Adds each grant after the one that gives its grantor the option.
@@ -76,21 +86,35 @@ final class GrantScript {
             open.remove(next);
             int grantor = next.grantor() == owner ? 0 : next.grantor();
             var to = " ON " + object + " TO " + role(today, next.grantee());
-            add(grantor, Privileges.without(next.privileges(), next.options()), column, to);
-            add(grantor, next.options(), column, to + " WITH GRANT OPTION");
+            var from = " ON " + object + " FROM " + role(today, next.grantee());
+            var held = MaintainGrants.letters(next);
+            if (MaintainGrants.isImplied(next)) {
+                var option = next.options().isEmpty() ? "" : " WITH GRANT OPTION";
+                steps.add(new Step(grantor, "GRANT ALL" + to + option));
+                add(grantor, "REVOKE ", Privileges.without(Privileges.all(AclKind.RELATION), held), "", from);
+                if (!option.isEmpty()) {
+                    add(grantor, "REVOKE GRANT OPTION FOR ", Privileges.without(held, next.options()), "", from);
+                }
+            } else {
+                add(grantor, "GRANT ", Privileges.without(held, next.options()), column, to);
+                add(grantor, "GRANT ", next.options(), column, to + " WITH GRANT OPTION");
+            }
+            if (MaintainGrants.isRevoked(next)) {
+                add(grantor, "REVOKE ", Privileges.MAINTAIN, "", from);
+            }
             if (!next.options().isEmpty()) {
                 grantors.add(next.grantee());
             }
         }
     }
 
-    private void add(int grantor, String letters, String column, String rest) {
+    private void add(int grantor, String verb, String letters, String column, String rest) {
         if (!letters.isEmpty()) {
             var privileges =
                     letters.chars()
                             .mapToObj(letter -> AclPrivilege.of((char) letter).sqlName() + column)
                             .collect(Collectors.joining(", "));
-            steps.add(new Step(grantor, "GRANT " + privileges + rest));
+            steps.add(new Step(grantor, verb + privileges + rest));
         }
     }
 }

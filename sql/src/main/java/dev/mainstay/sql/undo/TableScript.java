@@ -3,6 +3,7 @@ package dev.mainstay.sql.undo;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
@@ -213,6 +214,10 @@ final class TableScript {
                 .toList();
     }
 
+    private String underRules(int version, String statement) {
+        return "SET LOCAL %s = %d; %s; SET LOCAL %1$s = '%s'".formatted(DdlRules.SETTING, version, statement, context.env().setting(DdlRules.SETTING));
+    }
+
     private String sequence(Relation sequence) {
         var own = requireNonNull(sequence.sequence());
         var column = table.column(own.ownerColumn());
@@ -228,10 +233,8 @@ final class TableScript {
         var full = pastName(sequence);
         if (own.isIdentity()) {
             var when = column.identity() == IdentityKind.ALWAYS ? "ALWAYS" : "BY DEFAULT";
-            return alter(
-                    column,
-                    "ADD GENERATED %s AS IDENTITY (SEQUENCE NAME %s %s)"
-                            .formatted(when, full, options));
+            var add = alter(column, "ADD GENERATED %s AS IDENTITY (SEQUENCE NAME %s %s)".formatted(when, full, options));
+ return table.isPartitioned() ? underRules(column.bindsPartitions() ? 17 : 15, add) : add;
         }
         return String.join(
                 "; ",

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.ddl.role;
 
+import dev.mainstay.sql.kind.DdlRules;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
 import dev.mainstay.sql.analyze.QualifiedName;
@@ -281,7 +283,7 @@ public final class GrantDdl {
         var before =
                 new GrantList(privileges.grants(target), target.owner(), ofTable)
                         .withOrphansAdopted();
-        var changed = changed(statement, before, grantor);
+        var changed = changed(statement, before, grantor, target.kind(), true);
         var supported = changed.withoutUnsupported();
         if (!statement.isGrant() && !supported.equals(changed)) {
             if (statement.behavior() != DropBehavior.CASCADE) {
@@ -350,9 +352,10 @@ public final class GrantDdl {
         return type == null ? "type" : "type " + type.name();
     }
 
-    private GrantList changed(
-            GrantStmt statement, GrantList before, RolePrivileges.Grantor grantor) {
+    /// @param isWhole false for the default privileges of a schema, which only add to an ACL
+    private GrantList changed(GrantStmt statement, GrantList before, RolePrivileges.Grantor grantor, AclKind kind, boolean isWhole) {
         var list = before;
+        boolean isTable = kind == AclKind.RELATION;
         var letters = Privileges.sorted(grantor.privileges());
         var options = statement.grantOption() ? letters : "";
         for (var grantee : statement.grantees()) {
@@ -360,13 +363,12 @@ public final class GrantDdl {
             if (!statement.isGrant()) {
                 var less =
                         new Grant(role, grantor.role(), options.isEmpty() ? letters : "", options);
-                list =
-                        ddl.view().hasShape18() && ddl.allows(Feature.NEWER_PRIVILEGES)
-                                ? list.withoutExactly(less)
-                                : list.without(less);
+                boolean keepsMark = isWhole || role != list.owner();
+                list = isTable ? withoutOnTable(statement, list, less, keepsMark) : list.without(less);
                 continue;
             }
-            var grant = new Grant(role, grantor.role(), letters, options);
+            var stored = isAll(statement) ? MaintainGrants.ofAll(letters) : letters;
+var grant = new Grant(role, grantor.role(), stored, options);
             if (role == 0 && statement.grantOption()) {
                 throw new SqlException(
                         SqlState.INVALID_GRANT_OPERATION,
@@ -377,9 +379,20 @@ public final class GrantDdl {
                         SqlState.INVALID_GRANT_OPERATION,
                         "grant options cannot be granted back to your own grantor");
             }
-            list = list.with(grant).withoutMaintainOfOwner();
+            list = list.with(grant);
         }
-        return list;
+        return isTable && isWhole ? list.withoutMaintainOfOwner() : list;
+    }
+
+    /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining its
+    /// table, so ALL does that only under the rules of 17. These also end no implied MAINTAIN.
+    private GrantList withoutOnTable(GrantStmt statement, GrantList before, Grant less, boolean keepsMark) {
+        boolean isExact = ddl.backend().ddlRules().isAtLeast(DdlRules.V17);
+        var mark = new Grant(less.grantee(), less.grantor(), MaintainGrants.IMPLIED, "");
+        var list = (isExact ? before.without(mark) : before).without(less);
+        return keepsMark && AclPrivilege.MAINTAIN.isIn(less.privileges()) && (isExact || !isAll(statement))
+                ? list.with(new Grant(less.grantee(), less.grantor(), MaintainGrants.REVOKED, ""))
+                : list;
     }
 
     /// ALTER DEFAULT PRIVILEGES.
@@ -437,8 +450,7 @@ public final class GrantDdl {
         var standard = schema == 0 ? Privileges.defaults(kind, role) : List.<Grant>of();
         var before = new GrantList(known == null ? standard : known.list(), role);
         var list =
-                changed(action, before, new RolePrivileges.Grantor(role, letters.toString()))
-                        .grants();
+                changed(action, before, new RolePrivileges.Grantor(role, letters.toString()), kind, schema == 0).grants();
         if (!list.equals(standard)) {
             ddl.put(new DefaultGrants(role, schema, kind, list));
         } else if (known != null) {

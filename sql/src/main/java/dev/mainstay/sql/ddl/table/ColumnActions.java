@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.table;
 
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
@@ -184,7 +185,7 @@ final class ColumnActions {
                                 options,
                                 column.type(),
                                 table.naming);
-        table.draft.change(column, changed -> changed.withIdentity(action.def().generatedWhen()));
+        table.draft.change(column, changed -> changed.withIdentity(action.def().generatedWhen()).withBindsPartitions(ddl.bindsPartitions()));
         table.store(List.of(sequence));
     }
 
@@ -205,7 +206,8 @@ final class ColumnActions {
         for (var option : action.options()) {
             if (option.defname().equals("generated")) {
                 IdentityKind kind = IdentityKind.of(String.valueOf(option.text()).charAt(0));
-                table.draft.change(column, changed -> changed.withIdentity(kind));
+                boolean binds = ddl.backend().ddlRules() == DdlRules.AUTO ? column.bindsPartitions() : ddl.bindsPartitions();
+table.draft.change(column, changed -> changed.withIdentity(kind).withBindsPartitions(binds));
             } else {
                 options.add(option);
             }

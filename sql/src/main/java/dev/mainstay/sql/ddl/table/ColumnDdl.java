@@ -274,7 +274,7 @@ public final class ColumnDdl {
                                 options,
                                 column.type(),
                                 naming));
-        column.identity(constraint.generatedWhen());
+        column.identity(constraint.generatedWhen()).bindsPartitions(ddl.bindsPartitions());
     }
 
     /// Sets the default or the generation expression of a column that [#add] has added.

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl.table;
 
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableElement.LikeOption;
@@ -111,8 +112,11 @@ final class LikeClause {
                             default -> true;
                         });
         copy = copy.withSettings(Map.copyOf(settings));
-        if (column.identity() != IdentityKind.NONE && has(LikeOption.IDENTITY)) {
-            copy = copy.withIdentity(column.identity());
+        var shared = has(LikeOption.IDENTITY) ? InheritanceTree.identityColumn(ddl.view(), source, column) : null;
+        boolean binds = shared != null && (shared.bindsPartitions() || ddl.bindsPartitions());
+        // In PostgreSQL 15 a partition has no identity that could be copied.
+        if (shared != null && (binds || column.identity() != IdentityKind.NONE)) {
+            copy = copy.withIdentity(shared.identity()).withBindsPartitions(binds);
             columnDdl.sequences.add(identity(table, column, number));
         }
         boolean hasDefault =
@@ -129,7 +133,7 @@ final class LikeClause {
 
     private Relation identity(RelationDraft table, Column column, int number) {
         var sequences = new SequenceDdl(ddl);
-        var known = sequences.of(source.oid(), column.number());
+        var known = ddl.view().relation(InheritanceTree.identitySequence(ddl.view(), source, column.name()));
         var made =
                 sequences.create(
                         table,

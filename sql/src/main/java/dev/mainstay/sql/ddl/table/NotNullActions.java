@@ -2,6 +2,8 @@ package dev.mainstay.sql.ddl.table;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.Column;
@@ -56,13 +58,17 @@ final class NotNullActions {
     }
 
     /// A migration that was written for PostgreSQL 15 may clean up a CHECK called `t_c_not_null`
-    /// with IF EXISTS. It must not hit a default name that its catalogs do not show.
+    /// with IF EXISTS. It must not hit a default name that its author did not know.
     private boolean isMeant(AlterTableCmd.DropConstraint drop) {
         var constraint = find(drop.name());
-        return constraint != null
-                && !(drop.missingOk()
-                        && constraint.hasGeneratedName()
-                        && !table.ddl.view().hasShape18());
+        var rules = table.ddl.backend().ddlRules();
+        if (constraint == null || !drop.missingOk() || !constraint.hasGeneratedName() || rules == DdlRules.V18) {
+            return constraint != null;
+        }
+        if (rules == DdlRules.AUTO) {
+            table.ddl.warn(SqlState.WARNING, "NOT NULL constraint \"%s\" stays: to drop it, omit IF EXISTS or set ha.ddl_rules to 18".formatted(drop.name()));
+        }
+        return false;
     }
 
     private boolean isInherited(Column column) {

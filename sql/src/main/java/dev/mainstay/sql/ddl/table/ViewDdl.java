@@ -293,6 +293,7 @@ public final class ViewDdl {
         var view = found.relation();
         if (!ddl.permissions().privileges().mayMaintain(view)) {
             ddl.permissions().checkOwner(found);
+            throw SqlErrors.denied("permission denied for materialized view " + view.name());
         }
         if (statement.concurrent() && statement.skipData()) {
             throw SqlErrors.syntax(

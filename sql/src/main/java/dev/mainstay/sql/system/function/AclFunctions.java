@@ -61,8 +61,8 @@ final class AclFunctions {
         if (type == null) {
             throw SqlErrors.internal("unrecognized object type abbreviation: " + kind);
         }
-        return AclItems.array(
-                Privileges.defaults(type, oid(owner)), oid(owner), call.env().catalog());
+        var grants = Privileges.defaults(type, oid(owner));
+ return type == AclKind.RELATION ? AclItems.ofTable(grants, oid(owner), call.env(), call.env().catalog()) : AclItems.array(grants, call.env().catalog());
     }
 
     private static Iterator<@Nullable Object> explode(CallSite call, @Nullable Object acl) {
