@@ -76,6 +76,15 @@ class DumpGuardTest {
     }
 
     @Test
+    void aListOfTheOlderPrivileges_isWarnedOf_onlyIfItLeavesMaintainOutOnPurpose() {
+        var grant = "grant select, insert, update, delete, truncate, references, trigger on t to app";
+        ask("create role app; create table t (); " + grant);
+        assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
+        ask("set ha.ddl_rules = 17; " + grant);
+        assertThat(warningsFor("pg_dump", "15", OPENING)).hasSize(1);
+    }
+
+    @Test
     void pgDump_seesEveryMaintain_untilItsTransactionEnds() {
         ask("create role app; create table t (); grant all on t to app; alter default privileges grant all on tables to app");
         var tables = "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, c.relacl, acldefault('r', relowner) FROM pg_class c";

@@ -11,7 +11,7 @@ import java.util.List;
 /// - [#IMPLIED] stands beside a MAINTAIN that only GRANT ALL has given. It lasts while the grant has
 ///   UPDATE, DELETE or TRUNCATE, which allow every lock anyway. So a role that was reduced to
 ///   reading cannot lock the table.
-/// - [#REVOKED] says that a REVOKE has taken MAINTAIN. An owner has the privilege, with or without
+/// - [#REVOKED] says that MAINTAIN was taken or left out on purpose. An owner has the privilege, with or without
 ///   the letter, unless its own grant has this mark. Another grant keeps the mark only while
 ///   PostgreSQL 15 would read it as ALL.
 public final class MaintainGrants {

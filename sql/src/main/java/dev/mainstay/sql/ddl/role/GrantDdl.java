@@ -367,7 +367,9 @@ public final class GrantDdl {
                 list = isTable ? withoutOnTable(statement, list, less, keepsMark) : list.without(less);
                 continue;
             }
-            var stored = isAll(statement) ? MaintainGrants.ofAll(letters) : letters;
+            // Under the rules of 17, a list of the seven older privileges leaves MAINTAIN out on purpose.
+ var mark = isTable && role != list.owner() && isExact() ? MaintainGrants.REVOKED : "";
+ var stored = isAll(statement) ? MaintainGrants.ofAll(letters) : letters + mark;
 var grant = new Grant(role, grantor.role(), stored, options);
             if (role == 0 && statement.grantOption()) {
                 throw new SqlException(
@@ -384,10 +386,14 @@ var grant = new Grant(role, grantor.role(), stored, options);
         return isTable && isWhole ? list.withoutMaintainOfOwner() : list;
     }
 
-    /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining its
+    private boolean isExact() {
+ return ddl.backend().ddlRules().isAtLeast(DdlRules.V17) && ddl.allows(Feature.NEWER_PRIVILEGES);
+ }
+
+ /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining its
     /// table, so ALL does that only under the rules of 17. These also end no implied MAINTAIN.
     private GrantList withoutOnTable(GrantStmt statement, GrantList before, Grant less, boolean keepsMark) {
-        boolean isExact = ddl.backend().ddlRules().isAtLeast(DdlRules.V17);
+        boolean isExact = isExact();
         var mark = new Grant(less.grantee(), less.grantor(), MaintainGrants.IMPLIED, "");
         var list = (isExact ? before.without(mark) : before).without(less);
         return keepsMark && AclPrivilege.MAINTAIN.isIn(less.privileges()) && (isExact || !isAll(statement))
