@@ -2,12 +2,12 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What pg_dump and pg_dumpall hear of privileges that the catalogs of PostgreSQL 15 cannot hold.
 class DumpGuardTest {
@@ -53,7 +53,10 @@ class DumpGuardTest {
 
         ask("revoke delete on t from app");
         assertThat(ask(acl)).startsWith("app=arwDxt/postgres");
-        assertThat(warningsFor("pg_dump", "15", OPENING, OPENING)).singleElement().asString().contains("MAINTAIN");
+        assertThat(warningsFor("pg_dump", "15", OPENING, OPENING))
+                .singleElement()
+                .asString()
+                .contains("MAINTAIN");
         assertThat(warningsFor("pg_dump", "18", OPENING)).isEmpty();
 
         ask("revoke all on t from app; grant select, maintain on t to app");
@@ -69,7 +72,10 @@ class DumpGuardTest {
     @ParameterizedTest
     @ValueSource(strings = {"app", "postgres"})
     void aRevokedMaintain_isWarnedOf_sinceAnOlderDumpWritesAll(String role) {
-        ask("create role app; create table t (); grant all on t to app; revoke maintain on t from " + role);
+        ask(
+                "create role app; create table t (); grant all on t to app; revoke maintain on t"
+                        + " from "
+                        + role);
         assertThat(warningsFor("pg_dump", "15", OPENING)).hasSize(1);
         ask("grant all on t to " + role);
         assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
@@ -77,7 +83,8 @@ class DumpGuardTest {
 
     @Test
     void aListOfTheOlderPrivileges_isWarnedOf_onlyIfItLeavesMaintainOutOnPurpose() {
-        var grant = "grant select, insert, update, delete, truncate, references, trigger on t to app";
+        var grant =
+                "grant select, insert, update, delete, truncate, references, trigger on t to app";
         ask("create role app; create table t (); " + grant);
         assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
         ask("set ha.ddl_rules = 17; " + grant);
@@ -86,8 +93,12 @@ class DumpGuardTest {
 
     @Test
     void pgDump_seesEveryMaintain_untilItsTransactionEnds() {
-        ask("create role app; create table t (); grant all on t to app; alter default privileges grant all on tables to app");
-        var tables = "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, c.relacl, acldefault('r', relowner) FROM pg_class c";
+        ask(
+                "create role app; create table t (); grant all on t to app; alter default"
+                        + " privileges grant all on tables to app");
+        var tables =
+                "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype,"
+                        + " c.relacl, acldefault('r', relowner) FROM pg_class c";
         var shown = "{postgres=arwdDxt/postgres,app=arwdDxt/postgres}";
         var dumped = shown.replace("t/", "tm/");
         var client = new TextClient();
@@ -95,7 +106,8 @@ class DumpGuardTest {
             assertThat(client.ask(session, "select relacl from pg_class")).contains(shown);
             client.ask(session, "begin");
             assertThat(client.ask(session, tables)).contains(dumped).doesNotContain("Dxt/");
-            assertThat(client.ask(session, "select defaclacl from pg_default_acl")).contains(dumped);
+            assertThat(client.ask(session, "select defaclacl from pg_default_acl"))
+                    .contains(dumped);
             assertThat(ask("select relacl from pg_class")).contains(shown);
             client.ask(session, "commit");
             assertThat(client.ask(session, "select defaclacl from pg_default_acl")).contains(shown);
@@ -107,7 +119,10 @@ class DumpGuardTest {
         ask("create table t (id int generated always as identity) partition by hash (id)");
         assertThat(warningsFor("pg_dump", "15", OPENING)).isEmpty();
         ask("set ha.ddl_rules = 17; alter table t alter id set generated always");
-        assertThat(warningsFor("pg_dump", "15", OPENING)).singleElement().asString().contains("GENERATED ALWAYS");
+        assertThat(warningsFor("pg_dump", "15", OPENING))
+                .singleElement()
+                .asString()
+                .contains("GENERATED ALWAYS");
     }
 
     @Test
@@ -139,8 +154,11 @@ class DumpGuardTest {
         assertThat(warningsFor("nightly", "15", MEMBERSHIPS))
                 .containsExactly(
                         "a dump of the roles lacks: GRANT a TO b WITH INHERIT true, SET false");
-        var drg = "SELECT m.rolname AS \"Role name\", CASE WHEN m.rolinherit THEN 'INHERIT' END FROM pg_roles m";
-        assertThat(warningsFor("psql", "15", drg)).containsExactly("this list lacks: GRANT a TO b WITH INHERIT true, SET false");
+        var drg =
+                "SELECT m.rolname AS \"Role name\", CASE WHEN m.rolinherit THEN 'INHERIT' END FROM"
+                        + " pg_roles m";
+        assertThat(warningsFor("psql", "15", drg))
+                .containsExactly("this list lacks: GRANT a TO b WITH INHERIT true, SET false");
     }
 
     @Test

@@ -510,7 +510,8 @@ class UndropTableTest {
 
     @Test
     void maintainAndTheIdentityOfPartitions_comeBack_underAnyRules() {
-        db.run("""
+        db.run(
+                """
                 create role app; create role job; set ha.ddl_rules = 17;
                 create table t (k int generated always as identity) partition by list (k);
                 create table part partition of t default; grant all on t, part to app with grant option;

@@ -101,7 +101,7 @@ final class RoleSteps {
         reader.addMemberships();
         reader.addDatabase();
         reader.addVersion(target);
-reader.addRules();
+        reader.addRules();
         source.rows(SETTINGS).forEach(reader::addSetting);
         return reader.steps;
     }
@@ -154,7 +154,12 @@ reader.addRules();
     /// Lets the schema, and the application's later migrations, mean what they do in the source.
     private void addRules() {
         if (source.majorVersion() >= 17) {
-            var sql = "ALTER DATABASE %s SET %s = %d; SET LOCAL %2$s = %3$d".formatted(identifier(database), DdlRules.SETTING, Math.min(source.majorVersion(), 18));
+            var sql =
+                    "ALTER DATABASE %s SET %s = %d; SET LOCAL %2$s = %3$d"
+                            .formatted(
+                                    identifier(database),
+                                    DdlRules.SETTING,
+                                    Math.min(source.majorVersion(), 18));
             steps.add(new SchemaStep("SETTING", DdlRules.SETTING, sql, true));
         }
     }

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.access;
 
-import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
@@ -104,7 +104,8 @@ public final class RolePrivileges {
             return true;
         }
         boolean isOwner = roles().contains(target.owner);
-        if (privilege == AclPrivilege.MAINTAIN && maintainsWithoutGrant(target, isOwner, withOption)) {
+        if (privilege == AclPrivilege.MAINTAIN
+                && maintainsWithoutGrant(target, isOwner, withOption)) {
             return true;
         }
         for (var grant : grants(target)) {

@@ -125,7 +125,8 @@ final class ColumnDefaults {
     }
 
     /// Throws 428C9 for a GENERATED ALWAYS column.
-    static void checkUpdate(AnalysisState analysis, Relation table, Column column) { checkWritable(analysis, table, column, false, OverridingKind.NOT_SET);
+    static void checkUpdate(AnalysisState analysis, Relation table, Column column) {
+        checkWritable(analysis, table, column, false, OverridingKind.NOT_SET);
     }
 
     private static @Nullable Target find(List<Target> targets, int attribute) {
@@ -139,8 +140,13 @@ final class ColumnDefaults {
 
     /// Throws 428C9 if the column accepts no explicit value. Returns true if OVERRIDING USER VALUE
     /// discards the value.
-    private static boolean checkWritable(AnalysisState analysis, Relation table, Column column, boolean isInsert, OverridingKind override) {
-var identity = InheritanceTree.obeyedIdentity(analysis.catalog, table, column);
+    private static boolean checkWritable(
+            AnalysisState analysis,
+            Relation table,
+            Column column,
+            boolean isInsert,
+            OverridingKind override) {
+        var identity = InheritanceTree.obeyedIdentity(analysis.catalog, table, column);
         boolean isUserValue = isInsert && override == OverridingKind.USER_VALUE;
         if (identity != IdentityKind.NONE && isUserValue) {
             return true;

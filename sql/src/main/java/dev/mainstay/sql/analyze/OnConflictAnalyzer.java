@@ -88,7 +88,8 @@ final class OnConflictAnalyzer {
         return TargetTables.shown(scope, view.relation(), "excluded", entry, opened.columns());
     }
 
-    private static void checkWritable(AnalysisState analysis, Relation relation, List<Query.Target> targets) {
+    private static void checkWritable(
+            AnalysisState analysis, Relation relation, List<Query.Target> targets) {
         for (var target : targets) {
             if (!(target.expression() instanceof Expr.Default)) {
                 ColumnDefaults.checkUpdate(analysis, relation, relation.column(target.attribute()));

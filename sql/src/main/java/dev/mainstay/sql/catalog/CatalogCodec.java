@@ -186,7 +186,10 @@ public final class CatalogCodec {
     static void grant(CatalogFieldWriter to, Grants.Grant grant) {
         to.number(grant.grantee())
                 .number(grant.grantor())
-                .uses(Feature.NEWER_PRIVILEGES, AclPrivilege.MAINTAIN.isIn(grant.privileges()) || MaintainGrants.isRevoked(grant))
+                .uses(
+                        Feature.NEWER_PRIVILEGES,
+                        AclPrivilege.MAINTAIN.isIn(grant.privileges())
+                                || MaintainGrants.isRevoked(grant))
                 .text(grant.privileges())
                 .text(grant.options());
     }

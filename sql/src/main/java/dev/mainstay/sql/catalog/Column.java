@@ -33,7 +33,9 @@ public record Column(
         int dimensions,
         Map<String, String> settings,
         boolean isVirtual,
-        NotNull notNull, boolean bindsPartitions) implements ColumnBuilder.With {
+        NotNull notNull,
+        boolean bindsPartitions)
+        implements ColumnBuilder.With {
 
     /// Returns a new column that may be null, and has no default and no collation.
     public static Column of(int number, String name, int type) {
@@ -52,10 +54,11 @@ public record Column(
                 0,
                 Map.of(),
                 false,
-                NotNull.PLAIN, false);
-}
+                NotNull.PLAIN,
+                false);
+    }
 
-/// Returns whether the column has a NOT NULL constraint, which need not be valid.
+    /// Returns whether the column has a NOT NULL constraint, which need not be valid.
     public boolean rejectsNull() {
         return isNotNull || notNull.isNotValid();
     }

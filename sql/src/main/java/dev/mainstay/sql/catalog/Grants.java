@@ -23,7 +23,10 @@ public record Grants(int catalog, int object, int column, List<Grant> list)
 
         /// Returns a copy that lacks some privileges with their grant options, and further options.
         public Grant without(String lessPrivileges, String lessOptions) {
-            return new Grant(grantee, grantor, Privileges.without(privileges, lessPrivileges),
+            return new Grant(
+                    grantee,
+                    grantor,
+                    Privileges.without(privileges, lessPrivileges),
                     Privileges.without(options, lessPrivileges + lessOptions));
         }
     }

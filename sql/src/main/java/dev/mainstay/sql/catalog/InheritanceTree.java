@@ -131,13 +131,17 @@ public final class InheritanceTree {
         return constraint.kind() == ConstraintKind.CHECK && !constraint.isNoInherit();
     }
 
-    /// Returns the identity column that a column is itself, or that it shares with an ancestor of its
-    /// partition; else null.
-    public static @Nullable Column identityColumn(CatalogView catalog, Relation table, Column column) {
+    /// Returns the identity column that a column is itself, or that it shares with an ancestor of
+    /// its partition; else null.
+    public static @Nullable Column identityColumn(
+            CatalogView catalog, Relation table, Column column) {
         if (column.identity() != IdentityKind.NONE) {
             return column;
         }
-        var parent = column.isDropped() || column.defaultText() != null ? null : partitionedParent(catalog, table);
+        var parent =
+                column.isDropped() || column.defaultText() != null
+                        ? null
+                        : partitionedParent(catalog, table);
         var above = parent == null ? null : parent.column(column.name());
         return parent == null || above == null ? null : identityColumn(catalog, parent, above);
     }
@@ -155,7 +159,9 @@ public final class InheritanceTree {
         if (source == null) {
             return IdentityKind.NONE;
         }
-        return column.identity() != IdentityKind.NONE || source.bindsPartitions() ? source.identity() : IdentityKind.BY_DEFAULT;
+        return column.identity() != IdentityKind.NONE || source.bindsPartitions()
+                ? source.identity()
+                : IdentityKind.BY_DEFAULT;
     }
 
     /// Returns the sequence of an identity column, which a partition shares with its ancestors; or

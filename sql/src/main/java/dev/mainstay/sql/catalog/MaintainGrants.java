@@ -8,12 +8,12 @@ import java.util.List;
 /// How the ACL of a table stores the privilege MAINTAIN, which PostgreSQL 15 and releases up to 0.3
 /// lack. Their ACLs and statements keep their meaning by two marks among a grant's letters:
 ///
-/// - [#IMPLIED] stands beside a MAINTAIN that only GRANT ALL has given. It lasts while the grant has
-///   UPDATE, DELETE or TRUNCATE, which allow every lock anyway. So a role that was reduced to
+/// - [#IMPLIED] stands beside a MAINTAIN that only GRANT ALL has given. It lasts while the grant
+///   has UPDATE, DELETE or TRUNCATE, which allow every lock anyway. So a role that was reduced to
 ///   reading cannot lock the table.
-/// - [#REVOKED] says that MAINTAIN was taken or left out on purpose. An owner has the privilege, with or without
-///   the letter, unless its own grant has this mark. Another grant keeps the mark only while
-///   PostgreSQL 15 would read it as ALL.
+/// - [#REVOKED] says that MAINTAIN was taken or left out on purpose. An owner has the privilege,
+///   with or without the letter, unless its own grant has this mark. Another grant keeps the mark
+///   only while PostgreSQL 15 would read it as ALL.
 public final class MaintainGrants {
 
     public static final String IMPLIED = "+";
@@ -51,8 +51,8 @@ public final class MaintainGrants {
         return !Privileges.common(letters, LOCKING).isEmpty();
     }
 
-    private static boolean hasAllOthers(String letters) {
-        return Privileges.without(OTHERS, letters).isEmpty();
+    private static boolean hasAllOthers(String held) {
+        return Privileges.common(OTHERS, held).equals(OTHERS);
     }
 
     /// Returns the privileges of two grants together. A MAINTAIN that either one names is not
@@ -78,7 +78,8 @@ public final class MaintainGrants {
         if (isImplied(grant) && !allowsLocks(grant.options())) {
             grant = grant.without("", MAINTAIN);
         }
-        boolean keepsMark = !held.contains(MAINTAIN) && (grant.isOwnOf(owner) || hasAllOthers(held));
+        boolean keepsMark =
+                !held.contains(MAINTAIN) && (grant.isOwnOf(owner) || hasAllOthers(held));
         return keepsMark ? grant : grant.without(REVOKED, "");
     }
 
@@ -102,7 +103,9 @@ public final class MaintainGrants {
                                 owner,
                                 owner,
                                 grant.privileges() + MAINTAIN,
-                                grant.options().equals(OTHERS) ? OTHERS + MAINTAIN : grant.options())
+                                grant.options().equals(OTHERS)
+                                        ? OTHERS + MAINTAIN
+                                        : grant.options())
                         : grant);
         return shown;
     }

@@ -202,7 +202,7 @@ final class RelationCodec {
                 .since(Feature.VIRTUAL_COLUMNS)
                 .flag(column.isVirtual());
         NotNull.write(to, column.notNull());
-to.since(Feature.PARTITION_IDENTITY).flag(column.bindsPartitions());
+        to.since(Feature.PARTITION_IDENTITY).flag(column.bindsPartitions());
     }
 
     private static Column column(CatalogFieldReader from) {
@@ -222,7 +222,8 @@ to.since(Feature.PARTITION_IDENTITY).flag(column.bindsPartitions());
                         from.number(),
                         from.texts(),
                         from.flag(),
-                        NotNull.read(from), from.flag());
+                        NotNull.read(from),
+                        from.flag());
         // Equal settings may be in another order, which users see.
         return column.settings().isEmpty() ? SharedParts.of(column) : column;
     }

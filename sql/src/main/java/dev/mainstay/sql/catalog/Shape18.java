@@ -116,7 +116,9 @@ public final class Shape18 {
     /// Returns whether a stored setting came with this shape. The name may end in a member's name.
     static boolean isNewerSetting(String name) {
         var lower = name.toLowerCase(Locale.ROOT);
-        return lower.startsWith("ha.postgres_version") || lower.startsWith(DdlRules.SETTING) || SETTINGS.contains(lower);
+        return lower.startsWith("ha.postgres_version")
+                || lower.startsWith(DdlRules.SETTING)
+                || SETTINGS.contains(lower);
     }
 
     /// Returns the relations of `pg_catalog` that PostgreSQL 15 lacks.

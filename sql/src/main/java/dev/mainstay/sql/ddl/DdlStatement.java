@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.QualifiedName;
@@ -20,6 +19,7 @@ import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.Persistence;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.Backend;

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.type.AclItem;
 import java.util.ArrayList;
@@ -41,7 +41,8 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
                                 MaintainGrants.union(grant, more),
                                 Privileges.sorted(grant.options() + more.options()))
                         : grant);
-        changed.replaceAll(grant -> areOfSameRoles(grant, more) ? MaintainGrants.normalized(grant, owner) : grant);
+        changed.replaceAll(grant ->
+                areOfSameRoles(grant, more) ? MaintainGrants.normalized(grant, owner) : grant);
         changed.removeIf(grant -> grant.privileges().isEmpty());
         return of(changed);
     }
@@ -74,7 +75,10 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     public GrantList withoutUnsupported() {
         var options = options();
         return changed(grant ->
-                grant.without(Privileges.without(MaintainGrants.letters(grant), options(options, grant.grantor())), ""));
+                grant.without(
+                        Privileges.without(
+                                MaintainGrants.letters(grant), options(options, grant.grantor())),
+                        ""));
     }
 
     /// Makes the owner the grantor of grants that derive from nobody. Earlier builds kept a former
@@ -125,12 +129,12 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
 
     /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor.
     public GrantList withOwner(int next) {
-        return new GrantList(withOrphansAdopted().grants, next, ofTable).changed(grant ->
-                                new Grant(
-                                        grant.grantee() == owner ? next : grant.grantee(),
-                                        grant.grantor() == owner ? next : grant.grantor(),
-                                        grant.privileges(),
-                                        grant.options()));
-        
+        return new GrantList(withOrphansAdopted().grants, next, ofTable)
+                .changed(grant ->
+                        new Grant(
+                                grant.grantee() == owner ? next : grant.grantee(),
+                                grant.grantor() == owner ? next : grant.grantor(),
+                                grant.privileges(),
+                                grant.options()));
     }
 }

@@ -277,7 +277,9 @@ public final class ReindexAndCluster {
                     && (found.kind().isTable() || found.kind() == RelationKind.MATERIALIZED_VIEW)) {
                 if (!mayMaintain(found)) {
                     var what = (isIndex ? "index " : "table ") + name.relname();
- throw owns(found.owner()) ? SqlErrors.denied("permission denied for " + what) : notOwner(what);
+                    throw owns(found.owner())
+                            ? SqlErrors.denied("permission denied for " + what)
+                            : notOwner(what);
                 }
                 return found;
             }

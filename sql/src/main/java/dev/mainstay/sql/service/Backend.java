@@ -1,7 +1,7 @@
 package dev.mainstay.sql.service;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.setting.Setting;
 import java.util.Collection;
 import java.util.List;

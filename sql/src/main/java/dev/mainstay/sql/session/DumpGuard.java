@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /// recognizes pg_dump and pg_dumpall by their queries, because a user can give them any
 /// `application_name`. One instance per session.
 ///
-/// pg_dump prints a warning only until it has sent its opening query. An error stops it at any time.
+/// pg_dump prints a warning only until it has sent its opening query. An error stops it at any
+/// time.
 final class DumpGuard {
 
     private static final String OPENING = "SELECT pg_catalog.set_config('search_path', '', false);";
@@ -40,7 +41,8 @@ final class DumpGuard {
                     "vacuumlo");
 
     /// The start of pg_dump's query for relations, the first one that reads their ACLs.
-    private static final String TABLES = "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, ";
+    private static final String TABLES =
+            "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, ";
 
     /// The start of the query for psql's `\drg`, which derives the options of a membership from its
     /// member if the server reports 15.
@@ -88,7 +90,9 @@ final class DumpGuard {
         } else if (query.startsWith(MEMBERSHIPS)) {
             warn(catalog -> DumpLosses.ofRoles(catalog, "a dump of the roles"), HINT);
         } else if (query.startsWith(ROLE_GRANTS) && query.contains("CASE WHEN m.rolinherit THEN")) {
-            warn(catalog -> DumpLosses.ofRoles(catalog, "this list"), "Connect with PGOPTIONS='-c ha.postgres_version=18'.");
+            warn(
+                    catalog -> DumpLosses.ofRoles(catalog, "this list"),
+                    "Connect with PGOPTIONS='-c ha.postgres_version=18'.");
         } else if (query.startsWith(COLUMNS) && isAt15()) {
             checkObjects(query);
         } else if (query.startsWith(PUBLICATIONS) && isAt15()) {

@@ -1,20 +1,18 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.kind.IdentityKind;
-import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.NotNullConstraint;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.Subscription;
-import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
@@ -77,10 +75,17 @@ final class DumpLosses {
         }
         if (grants(catalog).anyMatch(MaintainGrants::needsNewerDump)) {
             warnings.add(
-                    "only pg_dump 17 or later keeps who has the privilege MAINTAIN in this database");
+                    "only pg_dump 17 or later keeps who has the privilege MAINTAIN in this"
+                            + " database");
         }
-        if (catalog.relations().stream().filter(Relation::isPartitioned).flatMap(table -> table.columns().stream()).anyMatch(column -> column.identity() == IdentityKind.ALWAYS && column.bindsPartitions())) {
-            warnings.add("only pg_dump 17 or later keeps that the partitions in this database obey GENERATED ALWAYS");
+        if (catalog.relations().stream()
+                .filter(Relation::isPartitioned)
+                .flatMap(table -> table.columns().stream())
+                .anyMatch(column ->
+                        column.identity() == IdentityKind.ALWAYS && column.bindsPartitions())) {
+            warnings.add(
+                    "only pg_dump 17 or later keeps that the partitions in this database obey"
+                            + " GENERATED ALWAYS");
         }
         return warnings;
     }
@@ -96,22 +101,26 @@ final class DumpLosses {
             boolean inherits = membership.inherits(catalog);
             if (!membership.canSet() || inherits != member.inherits()) {
                 warnings.add(
-                        reader + " lacks: GRANT %s TO %s WITH INHERIT %s, SET %s"
-                                .formatted(
-                                        IdentifierQuoting.quote(
-                                                catalog.requireRole(membership.role()).name()),
-                                        IdentifierQuoting.quote(member.name()),
-                                        inherits,
-                                        membership.canSet()));
+                        reader
+                                + " lacks: GRANT %s TO %s WITH INHERIT %s, SET %s"
+                                        .formatted(
+                                                IdentifierQuoting.quote(
+                                                        catalog.requireRole(membership.role())
+                                                                .name()),
+                                                IdentifierQuoting.quote(member.name()),
+                                                inherits,
+                                                membership.canSet()));
             }
             if (!membership.byGrantor().isEmpty()
                     && membership.grants().stream().anyMatch(RoleMembership::isNewer)) {
                 warnings.add(
-                        reader + " names only one grantor of %s to %s"
-                                .formatted(
-                                        IdentifierQuoting.quote(
-                                                catalog.requireRole(membership.role()).name()),
-                                        IdentifierQuoting.quote(member.name())));
+                        reader
+                                + " names only one grantor of %s to %s"
+                                        .formatted(
+                                                IdentifierQuoting.quote(
+                                                        catalog.requireRole(membership.role())
+                                                                .name()),
+                                                IdentifierQuoting.quote(member.name())));
             }
         }
         return warnings;
@@ -160,5 +169,5 @@ final class DumpLosses {
                 .map(one ->
                         one instanceof Grants grants ? grants.list() : ((DefaultGrants) one).list())
                 .flatMap(List::stream);
-}
+    }
 }

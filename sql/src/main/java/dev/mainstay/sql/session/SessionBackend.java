@@ -1,7 +1,7 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.service.Backend;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.setting.Setting;

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.setting;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.ArrayList;
@@ -464,11 +464,13 @@ public final class SessionSettings {
                         || own.containsKey("default_transaction_read_only"));
     }
 
-    /// Returns the rules that the session has chosen. A script of pg_dump 17 or later is written for
-    /// such a server.
+    /// Returns the rules that the session has chosen. A script of pg_dump 17 or later is written
+    /// for such a server.
     public DdlRules ddlRules() {
         var chosen = DdlRules.of(getCached(DdlRules.SETTING));
-        return chosen == DdlRules.AUTO && hasDumpPreamble() && state.session().containsKey(NEWER_DUMP_MARK)
+        return chosen == DdlRules.AUTO
+                        && hasDumpPreamble()
+                        && state.session().containsKey(NEWER_DUMP_MARK)
                 ? DdlRules.V17
                 : chosen;
     }

@@ -1,18 +1,18 @@
 package dev.mainstay.sql.system;
 
-import java.util.ArrayList;
-import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RoleKeys;
+import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.type.AclItem;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +38,22 @@ public final class AclItems {
         return SystemRowBuilder.array(Oids.ACLITEM, grants, grant -> value(grant, catalog));
     }
 
-    /// Returns the ACL of a table. In the shape of PostgreSQL 15 it lacks the MAINTAIN that no GRANT
-    /// has named, except for pg_dump: since 17 it needs the letter, and before it ignores it.
+    /// Returns the ACL of a table. In the shape of PostgreSQL 15 it lacks the MAINTAIN that no
+    /// GRANT has named, except for pg_dump: since 17 it needs the letter, and before it ignores it.
     ///
     /// @param owner 0 for the default privileges of a schema, which only add to an ACL
     public static PgArray ofTable(List<Grant> grants, int owner, Env env, CatalogView catalog) {
         boolean showsAll = catalog.hasShape18() || env.session().backend().isDumping();
         var shown = new ArrayList<Grant>();
-        for (var grant : showsAll && owner != 0 ? MaintainGrants.withOwners(grants, owner) : grants) {
+        for (var grant :
+                showsAll && owner != 0 ? MaintainGrants.withOwners(grants, owner) : grants) {
             boolean hides = !showsAll && (MaintainGrants.isImplied(grant) || grant.isOwnOf(owner));
-            var item = grant.without(MaintainGrants.IMPLIED + MaintainGrants.REVOKED + (hides ? Privileges.MAINTAIN : ""), "");
+            var item =
+                    grant.without(
+                            MaintainGrants.IMPLIED
+                                    + MaintainGrants.REVOKED
+                                    + (hides ? Privileges.MAINTAIN : ""),
+                            "");
             if (!item.privileges().isEmpty()) {
                 shown.add(item);
             }

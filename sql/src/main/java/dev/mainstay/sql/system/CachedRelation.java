@@ -42,7 +42,8 @@ final class CachedRelation implements SystemScan.Table {
     private static final int MEASURED_OBJECTS_MAX = 10_000;
 
     /// The relations whose rows differ for pg_dump: see [AclItems#ofTable].
-    private static final Set<String> WITH_TABLE_ACLS = Set.of("pg_class", "pg_default_acl", "pg_init_privs");
+    private static final Set<String> WITH_TABLE_ACLS =
+            Set.of("pg_class", "pg_default_acl", "pg_init_privs");
 
     private final String name;
     private final Set<String> keys;
@@ -109,8 +110,13 @@ final class CachedRelation implements SystemScan.Table {
     @Override
     public Iterator<@Nullable Object[]> open(SystemScan request) {
         var catalog = request.catalog();
-        var key = catalog.hasShape18() ? Shape18.SCHEMA + "." + name
- : WITH_TABLE_ACLS.contains(name) && request.env().session().backend().isDumping() ? "dumped " + name : name;
+        var key =
+                catalog.hasShape18()
+                        ? Shape18.SCHEMA + "." + name
+                        : WITH_TABLE_ACLS.contains(name)
+                                        && request.env().session().backend().isDumping()
+                                ? "dumped " + name
+                                : name;
         var entry = (Entry) catalog.derived().computeIfAbsent(key, _ -> new Entry());
         var rows = value(entry.rows);
         if (rows == null) {

@@ -108,7 +108,9 @@ final class ExtensionTables {
                         .int4(acl.column())
                         .letter('e')
                         .value(
-                                table == null || acl.column() != 0 ? AclItems.array(grants, catalog) : AclItems.ofRelation(grants, table, request)));
+                                table == null || acl.column() != 0
+                                        ? AclItems.array(grants, catalog)
+                                        : AclItems.ofRelation(grants, table, request)));
     }
 
     private static void initialPrivileges(

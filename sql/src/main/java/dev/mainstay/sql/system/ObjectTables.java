@@ -1,12 +1,12 @@
 package dev.mainstay.sql.system;
 
-import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Collation;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.Collection;
 import java.util.List;
@@ -191,8 +191,11 @@ final class ObjectTables {
         var catalog = request.catalog();
         for (var object : catalog.objects(CatalogPrefix.DEFAULT_GRANTS)) {
             if (object instanceof DefaultGrants grants) {
- int owner = grants.namespace() == 0 ? grants.role() : 0;
- var acl = grants.kind() == AclKind.RELATION ? AclItems.ofTable(grants.list(), owner, request.env(), catalog) : AclItems.array(grants.list(), catalog);
+                int owner = grants.namespace() == 0 ? grants.role() : 0;
+                var acl =
+                        grants.kind() == AclKind.RELATION
+                                ? AclItems.ofTable(grants.list(), owner, request.env(), catalog)
+                                : AclItems.array(grants.list(), catalog);
                 request.add(
                         new SystemRowBuilder(5)
                                 .oid(grants.oid())

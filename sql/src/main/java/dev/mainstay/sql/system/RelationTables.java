@@ -113,9 +113,7 @@ final class RelationTables {
             cells.value(AclItems.ofRelation(AclItems.SYSTEM, relation, request));
         } else {
             cells.value(
-                    grants == null
-                            ? null
-                            : AclItems.ofRelation(grants.list(), relation, request));
+                    grants == null ? null : AclItems.ofRelation(grants.list(), relation, request));
         }
         request.add(
                 cells.textArray(options(relation.options()))

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Column;
 import dev.mainstay.sql.catalog.ColumnMap;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -51,11 +51,14 @@ final class KeyAssignments {
         boolean isListed = key == null && (action == ForeignKeyAction.CASCADE || !listed.isEmpty());
         columns = isListed ? listed : reference.constraint().columns();
         if (action != ForeignKeyAction.SET_DEFAULT) {
-            columns.forEach(column -> checkAssignable(reference.child(), reference.child().column(column)));
+            columns.forEach(
+                    column -> checkAssignable(reference.child(), reference.child().column(column)));
         }
     }
 
-    private void checkAssignable(Relation table, Column column) { if (InheritanceTree.obeyedIdentity(execution.env().catalog(), table, column) == IdentityKind.ALWAYS) {
+    private void checkAssignable(Relation table, Column column) {
+        if (InheritanceTree.obeyedIdentity(execution.env().catalog(), table, column)
+                == IdentityKind.ALWAYS) {
             throw new SqlException(
                             SqlState.GENERATED_ALWAYS,
                             "column \"%s\" can only be updated to DEFAULT".formatted(column.name()))

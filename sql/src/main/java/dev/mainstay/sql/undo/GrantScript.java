@@ -2,10 +2,10 @@ package dev.mainstay.sql.undo;
 
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 
-import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.AclKind;
@@ -44,7 +44,8 @@ final class GrantScript {
         var wanted = shown.grants(BuiltInObjects.CLASS_RELATION, old.oid(), 0);
         var actual = today.grants(BuiltInObjects.CLASS_RELATION, now.oid(), 0);
         if (wanted != null || actual != null) {
-            (actual == null ? defaults : actual.list()).forEach(grant -> script.revoke(grant, kind, now.owner()));
+            (actual == null ? defaults : actual.list())
+                    .forEach(grant -> script.revoke(grant, kind, now.owner()));
             script.grant(wanted == null ? defaults : wanted.list(), "", now.owner());
         }
         for (var column : old.columns()) {
@@ -91,9 +92,19 @@ final class GrantScript {
             if (MaintainGrants.isImplied(next)) {
                 var option = next.options().isEmpty() ? "" : " WITH GRANT OPTION";
                 steps.add(new Step(grantor, "GRANT ALL" + to + option));
-                add(grantor, "REVOKE ", Privileges.without(Privileges.all(AclKind.RELATION), held), "", from);
+                add(
+                        grantor,
+                        "REVOKE ",
+                        Privileges.without(Privileges.all(AclKind.RELATION), held),
+                        "",
+                        from);
                 if (!option.isEmpty()) {
-                    add(grantor, "REVOKE GRANT OPTION FOR ", Privileges.without(held, next.options()), "", from);
+                    add(
+                            grantor,
+                            "REVOKE GRANT OPTION FOR ",
+                            Privileges.without(held, next.options()),
+                            "",
+                            from);
                 }
             } else {
                 add(grantor, "GRANT ", Privileges.without(held, next.options()), column, to);

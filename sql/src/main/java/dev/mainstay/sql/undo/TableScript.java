@@ -3,7 +3,6 @@ package dev.mainstay.sql.undo;
 import static dev.mainstay.sql.type.IdentifierQuoting.quote;
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CollationCatalog;
@@ -18,6 +17,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.RowSecurity;
 import dev.mainstay.sql.catalog.Trigger;
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.service.StoredSqlDisplay;
@@ -215,7 +215,12 @@ final class TableScript {
     }
 
     private String underRules(int version, String statement) {
-        return "SET LOCAL %s = %d; %s; SET LOCAL %1$s = '%s'".formatted(DdlRules.SETTING, version, statement, context.env().setting(DdlRules.SETTING));
+        return "SET LOCAL %s = %d; %s; SET LOCAL %1$s = '%s'"
+                .formatted(
+                        DdlRules.SETTING,
+                        version,
+                        statement,
+                        context.env().setting(DdlRules.SETTING));
     }
 
     private String sequence(Relation sequence) {
@@ -233,8 +238,14 @@ final class TableScript {
         var full = pastName(sequence);
         if (own.isIdentity()) {
             var when = column.identity() == IdentityKind.ALWAYS ? "ALWAYS" : "BY DEFAULT";
-            var add = alter(column, "ADD GENERATED %s AS IDENTITY (SEQUENCE NAME %s %s)".formatted(when, full, options));
- return table.isPartitioned() ? underRules(column.bindsPartitions() ? 17 : 15, add) : add;
+            var add =
+                    alter(
+                            column,
+                            "ADD GENERATED %s AS IDENTITY (SEQUENCE NAME %s %s)"
+                                    .formatted(when, full, options));
+            return table.isPartitioned()
+                    ? underRules(column.bindsPartitions() ? 17 : 15, add)
+                    : add;
         }
         return String.join(
                 "; ",

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.ddl.role;
 
-import dev.mainstay.sql.kind.DdlRules;
-import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.access.RolePrivileges.Target;
 import dev.mainstay.sql.analyze.QualifiedName;
@@ -21,6 +19,7 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.ExtensionMembers;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.MaintainGrants;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RestrictedFunctions;
 import dev.mainstay.sql.catalog.Routine;
@@ -35,6 +34,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.kind.AclKind;
 import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.TypeKind;
@@ -353,7 +353,12 @@ public final class GrantDdl {
     }
 
     /// @param isWhole false for the default privileges of a schema, which only add to an ACL
-    private GrantList changed(GrantStmt statement, GrantList before, RolePrivileges.Grantor grantor, AclKind kind, boolean isWhole) {
+    private GrantList changed(
+            GrantStmt statement,
+            GrantList before,
+            RolePrivileges.Grantor grantor,
+            AclKind kind,
+            boolean isWhole) {
         var list = before;
         boolean isTable = kind == AclKind.RELATION;
         var letters = Privileges.sorted(grantor.privileges());
@@ -364,13 +369,17 @@ public final class GrantDdl {
                 var less =
                         new Grant(role, grantor.role(), options.isEmpty() ? letters : "", options);
                 boolean keepsMark = isWhole || role != list.owner();
-                list = isTable ? withoutOnTable(statement, list, less, keepsMark) : list.without(less);
+                list =
+                        isTable
+                                ? withoutOnTable(statement, list, less, keepsMark)
+                                : list.without(less);
                 continue;
             }
-            // Under the rules of 17, a list of the seven older privileges leaves MAINTAIN out on purpose.
- var mark = isTable && role != list.owner() && isExact() ? MaintainGrants.REVOKED : "";
- var stored = isAll(statement) ? MaintainGrants.ofAll(letters) : letters + mark;
-var grant = new Grant(role, grantor.role(), stored, options);
+            // Under the rules of 17, a list of the seven older privileges leaves MAINTAIN out on
+            // purpose.
+            var mark = isTable && role != list.owner() && isExact() ? MaintainGrants.REVOKED : "";
+            var stored = isAll(statement) ? MaintainGrants.ofAll(letters) : letters + mark;
+            var grant = new Grant(role, grantor.role(), stored, options);
             if (role == 0 && statement.grantOption()) {
                 throw new SqlException(
                         SqlState.INVALID_GRANT_OPERATION,
@@ -387,16 +396,20 @@ var grant = new Grant(role, grantor.role(), stored, options);
     }
 
     private boolean isExact() {
- return ddl.backend().ddlRules().isAtLeast(DdlRules.V17) && ddl.allows(Feature.NEWER_PRIVILEGES);
- }
+        return ddl.backend().ddlRules().isAtLeast(DdlRules.V17)
+                && ddl.allows(Feature.NEWER_PRIVILEGES);
+    }
 
- /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining its
-    /// table, so ALL does that only under the rules of 17. These also end no implied MAINTAIN.
-    private GrantList withoutOnTable(GrantStmt statement, GrantList before, Grant less, boolean keepsMark) {
+    /// Revokes privileges on a table. In PostgreSQL 15 no REVOKE keeps an owner from maintaining
+    /// its table, so ALL does that only under the rules of 17. These also end no implied MAINTAIN.
+    private GrantList withoutOnTable(
+            GrantStmt statement, GrantList before, Grant less, boolean keepsMark) {
         boolean isExact = isExact();
         var mark = new Grant(less.grantee(), less.grantor(), MaintainGrants.IMPLIED, "");
         var list = (isExact ? before.without(mark) : before).without(less);
-        return keepsMark && AclPrivilege.MAINTAIN.isIn(less.privileges()) && (isExact || !isAll(statement))
+        return keepsMark
+                        && AclPrivilege.MAINTAIN.isIn(less.privileges())
+                        && (isExact || !isAll(statement))
                 ? list.with(new Grant(less.grantee(), less.grantor(), MaintainGrants.REVOKED, ""))
                 : list;
     }
@@ -456,7 +469,13 @@ var grant = new Grant(role, grantor.role(), stored, options);
         var standard = schema == 0 ? Privileges.defaults(kind, role) : List.<Grant>of();
         var before = new GrantList(known == null ? standard : known.list(), role);
         var list =
-                changed(action, before, new RolePrivileges.Grantor(role, letters.toString()), kind, schema == 0).grants();
+                changed(
+                                action,
+                                before,
+                                new RolePrivileges.Grantor(role, letters.toString()),
+                                kind,
+                                schema == 0)
+                        .grants();
         if (!list.equals(standard)) {
             ddl.put(new DefaultGrants(role, schema, kind, list));
         } else if (known != null) {

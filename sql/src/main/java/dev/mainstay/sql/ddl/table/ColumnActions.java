@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.table;
 
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
@@ -12,6 +11,7 @@ import dev.mainstay.sql.ddl.StoredSqlWriter;
 import dev.mainstay.sql.ddl.dependency.ObjectRemoval;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.IdentityKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
@@ -185,7 +185,11 @@ final class ColumnActions {
                                 options,
                                 column.type(),
                                 table.naming);
-        table.draft.change(column, changed -> changed.withIdentity(action.def().generatedWhen()).withBindsPartitions(ddl.bindsPartitions()));
+        table.draft.change(
+                column,
+                changed ->
+                        changed.withIdentity(action.def().generatedWhen())
+                                .withBindsPartitions(ddl.bindsPartitions()));
         table.store(List.of(sequence));
     }
 
@@ -206,8 +210,12 @@ final class ColumnActions {
         for (var option : action.options()) {
             if (option.defname().equals("generated")) {
                 IdentityKind kind = IdentityKind.of(String.valueOf(option.text()).charAt(0));
-                boolean binds = ddl.backend().ddlRules() == DdlRules.AUTO ? column.bindsPartitions() : ddl.bindsPartitions();
-table.draft.change(column, changed -> changed.withIdentity(kind).withBindsPartitions(binds));
+                boolean binds =
+                        ddl.backend().ddlRules() == DdlRules.AUTO
+                                ? column.bindsPartitions()
+                                : ddl.bindsPartitions();
+                table.draft.change(
+                        column, changed -> changed.withIdentity(kind).withBindsPartitions(binds));
             } else {
                 options.add(option);
             }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl.table;
 
-import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableElement.LikeOption;
@@ -13,6 +12,7 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.ExtendedStatistics;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
+import dev.mainstay.sql.catalog.InheritanceTree;
 import dev.mainstay.sql.catalog.NotNull;
 import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.catalog.Relation;
@@ -112,7 +112,10 @@ final class LikeClause {
                             default -> true;
                         });
         copy = copy.withSettings(Map.copyOf(settings));
-        var shared = has(LikeOption.IDENTITY) ? InheritanceTree.identityColumn(ddl.view(), source, column) : null;
+        var shared =
+                has(LikeOption.IDENTITY)
+                        ? InheritanceTree.identityColumn(ddl.view(), source, column)
+                        : null;
         boolean binds = shared != null && (shared.bindsPartitions() || ddl.bindsPartitions());
         // In PostgreSQL 15 a partition has no identity that could be copied.
         if (shared != null && (binds || column.identity() != IdentityKind.NONE)) {
@@ -133,7 +136,11 @@ final class LikeClause {
 
     private Relation identity(RelationDraft table, Column column, int number) {
         var sequences = new SequenceDdl(ddl);
-        var known = ddl.view().relation(InheritanceTree.identitySequence(ddl.view(), source, column.name()));
+        var known =
+                ddl.view()
+                        .relation(
+                                InheritanceTree.identitySequence(
+                                        ddl.view(), source, column.name()));
         var made =
                 sequences.create(
                         table,

@@ -2,8 +2,6 @@ package dev.mainstay.sql.ddl.table;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.ast.AlterTableCmd;
 import dev.mainstay.sql.ast.TableElement;
 import dev.mainstay.sql.catalog.Column;
@@ -12,6 +10,8 @@ import dev.mainstay.sql.catalog.NotNullConstraint;
 import dev.mainstay.sql.ddl.replication.ReplicaIdentityDdl;
 import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.kind.IdentityKind;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +62,17 @@ final class NotNullActions {
     private boolean isMeant(AlterTableCmd.DropConstraint drop) {
         var constraint = find(drop.name());
         var rules = table.ddl.backend().ddlRules();
-        if (constraint == null || !drop.missingOk() || !constraint.hasGeneratedName() || rules == DdlRules.V18) {
+        if (constraint == null
+                || !drop.missingOk()
+                || !constraint.hasGeneratedName()
+                || rules == DdlRules.V18) {
             return constraint != null;
         }
         if (rules == DdlRules.AUTO) {
-            table.ddl.warn(SqlState.WARNING, "NOT NULL constraint \"%s\" stays: to drop it, omit IF EXISTS or set ha.ddl_rules to 18".formatted(drop.name()));
+            table.ddl.warn(
+                    SqlState.WARNING,
+                    "NOT NULL constraint \"%s\" stays: to drop it, omit IF EXISTS or set ha.ddl_rules to 18"
+                            .formatted(drop.name()));
         }
         return false;
     }

@@ -62,7 +62,9 @@ final class AclFunctions {
             throw SqlErrors.internal("unrecognized object type abbreviation: " + kind);
         }
         var grants = Privileges.defaults(type, oid(owner));
- return type == AclKind.RELATION ? AclItems.ofTable(grants, oid(owner), call.env(), call.env().catalog()) : AclItems.array(grants, call.env().catalog());
+        return type == AclKind.RELATION
+                ? AclItems.ofTable(grants, oid(owner), call.env(), call.env().catalog())
+                : AclItems.array(grants, call.env().catalog());
     }
 
     private static Iterator<@Nullable Object> explode(CallSite call, @Nullable Object acl) {
