@@ -76,6 +76,21 @@ public final class Extensions {
                 .orElse(null);
     }
 
+    /// Returns the version that the catalogs show. Tools choose the columns of `pg_stat_statements`
+    /// by it, and these depend on the shape.
+    public static String shownVersion(int oid, String stored, CatalogView catalog) {
+        return catalog.hasShape18() ? versionIn18(oid, stored) : stored;
+    }
+
+    /// Returns whether a statement may call an extension's stored version so, in any shape.
+    public static boolean namesVersion(String written, int oid, String stored) {
+        return written.equals(stored) || written.equals(versionIn18(oid, stored));
+    }
+
+    private static String versionIn18(int oid, String stored) {
+        return oid == BuiltInObjects.STATEMENT_STATISTICS ? "1.12" : stored;
+    }
+
     public static boolean isRelocatable(Extension extension) {
         return !extension.isPinned() && !PREINSTALLED.contains(extension);
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_input_is_valid` and `pg_input_error_info`, which try a text as the input of a type.
-final class InputChecks {
+public final class InputChecks {
 
     /// The classes of SQLSTATE that blame the text: bad data, a domain's constraint, and a name
     /// that is malformed or unknown. Other errors, such as a cancel, end the statement.
@@ -37,12 +37,16 @@ final class InputChecks {
             type.codec().parse(input, typmod, formats);
             return null;
         } catch (SqlException e) {
-            if (!INPUT_ERRORS.contains(e.code().substring(0, 2))
-                    || e.state() == SqlState.INSUFFICIENT_PRIVILEGE) {
+            if (!blamesInput(e)) {
                 throw e;
             }
             return e;
         }
+    }
+
+    public static boolean blamesInput(SqlException error) {
+        return INPUT_ERRORS.contains(error.code().substring(0, 2))
+                && error.state() != SqlState.INSUFFICIENT_PRIVILEGE;
     }
 
     private static PgRecord describe(@Nullable SqlException error) {

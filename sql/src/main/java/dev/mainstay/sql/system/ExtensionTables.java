@@ -142,7 +142,9 @@ final class ExtensionTables {
                         .oid(extension.owner())
                         .oid(extension.namespace())
                         .flag(Extensions.isRelocatable(extension))
-                        .text(extension.version())
+                        .text(
+                                Extensions.shownVersion(
+                                        extension.oid(), extension.version(), request.catalog()))
                         .value(
                                 tables.isEmpty()
                                         ? null
@@ -169,8 +171,18 @@ final class ExtensionTables {
             request.add(
                     new SystemRowBuilder(4)
                             .text(extension.name())
-                            .text(extension.version())
-                            .text(isInstalled(request, extension) ? extension.version() : null)
+                            .text(
+                                    Extensions.shownVersion(
+                                            extension.oid(),
+                                            extension.version(),
+                                            request.catalog()))
+                            .text(
+                                    isInstalled(request, extension)
+                                            ? Extensions.shownVersion(
+                                                    extension.oid(),
+                                                    extension.version(),
+                                                    request.catalog())
+                                            : null)
                             .text(extension.comment()));
         }
         for (var files : inFolders(request)) {
@@ -198,7 +210,11 @@ final class ExtensionTables {
             request.add(
                     new SystemRowBuilder(9)
                             .text(extension.name())
-                            .text(extension.version())
+                            .text(
+                                    Extensions.shownVersion(
+                                            extension.oid(),
+                                            extension.version(),
+                                            request.catalog()))
                             .flag(isInstalled(request, extension))
                             .flag(true)
                             .flag(extension.isTrusted())

@@ -43,7 +43,8 @@ public final class ExtensionDdl {
     void create(Extensions.Available available, @Nullable String schema, @Nullable String version) {
         var name = available.name();
         ddl.permissions().checkCreateExtension(name, available.isTrusted());
-        if (version != null && !version.equals(available.version())) {
+        if (version != null
+                && !Extensions.namesVersion(version, available.oid(), available.version())) {
             throw noInstallPath(name, version);
         }
         int namespace = ddl.creationNamespace(schema);

@@ -263,7 +263,7 @@ public final class ExtensionInstaller {
                 files == null
                         ? Objects.requireNonNullElse(options.version, from)
                         : version(files, options.version);
-        if (to.equals(from)) {
+        if (Extensions.namesVersion(to, extension.oid(), from)) {
             change(ddl ->
                     ddl.notice(
                             "version \"%s\" of extension \"%s\" is already installed"

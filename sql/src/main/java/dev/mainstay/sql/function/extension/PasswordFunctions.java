@@ -15,7 +15,8 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// `crypt` and `gen_salt` of `pgcrypto`, for the algorithms `bf` and `md5`.
+/// `crypt` and `gen_salt` of `pgcrypto`, for the algorithms `bf`, `md5`, `sha256crypt` and
+/// `sha512crypt`.
 public final class PasswordFunctions {
 
     private static final int COST_DEFAULT = 6;
@@ -46,6 +47,9 @@ public final class PasswordFunctions {
     private static String crypt(byte[] password, String setting) {
         if (setting.startsWith(Md5Crypt.PREFIX)) {
             return Md5Crypt.hash(password, setting);
+        }
+        if (ShaCrypt.isNamedBy(setting)) {
+            return ShaCrypt.hash(password, setting);
         }
         var bcrypt = BCRYPT.matcher(setting);
         if (bcrypt.lookingAt()) {
@@ -91,6 +95,12 @@ public final class PasswordFunctions {
                 }
                 yield Md5Crypt.PREFIX + encode(random).substring(0, Md5Crypt.SALT_BYTES);
             }
+            case "sha256crypt" ->
+                    ShaCrypt.setting(
+                            "$5$", cost, encode(random).substring(0, ShaCrypt.SALT_DIGITS));
+            case "sha512crypt" ->
+                    ShaCrypt.setting(
+                            "$6$", cost, encode(random).substring(0, ShaCrypt.SALT_DIGITS));
             case "des", "xdes" -> throw desUnsupported();
             default -> throw SqlErrors.invalidParameter("gen_salt: Unknown salt algorithm");
         };

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.InputChecks;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgRecord;
@@ -33,17 +34,41 @@ final class JsonRecords {
             var toSet = toRecord + "set";
             builtins.rows(toSet, (call, a) -> rows(call, toSet, null, a[0]));
         }
+        builtins.many("jsonb_populate_record_valid", (call, a) -> isValid(call, a[0], a[1]));
+    }
+
+    private static @Nullable Object isValid(
+            CallSite call, @Nullable Object base, @Nullable Object json) {
+        var type = call.argumentType(0);
+        var maker = new FromJson(call);
+        var columns = columns(call, type, maker, "jsonb_populate_record", base);
+        if (json == null) {
+            return base == null ? null : Boolean.TRUE;
+        }
+        var source = JsonSource.of(json);
+        try {
+            if (source.kind() != Kind.OBJECT) {
+                return false;
+            }
+            call.checked(type, maker.row(source, type.oid(), columns, (PgRecord) base));
+            return true;
+        } catch (SqlException e) {
+            if (!InputChecks.blamesInput(e)) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static List<RowColumn> columns(
-            CallSite call, FromJson maker, String function, @Nullable Object base) {
+            CallSite call, PgType rowType, FromJson maker, String function, @Nullable Object base) {
         if (!call.columns().isEmpty()) {
             if (base instanceof PgRecord row) {
                 check(row.types(), call.columns());
             }
             return call.columns();
         }
-        var type = call.baseType(call.resultType());
+        var type = call.baseType(rowType);
         if (type.kind() == TypeKind.COMPOSITE) {
             return maker.columns(type);
         }
@@ -105,7 +130,7 @@ final class JsonRecords {
     private static @Nullable Object record(
             CallSite call, String function, @Nullable Object base, @Nullable Object json) {
         var maker = new FromJson(call);
-        var columns = columns(call, maker, function, base);
+        var columns = columns(call, call.resultType(), maker, function, base);
         if (json == null) {
             return base;
         }
@@ -121,7 +146,7 @@ final class JsonRecords {
     private static Iterator<@Nullable Object> rows(
             CallSite call, String function, @Nullable Object base, @Nullable Object json) {
         var maker = new FromJson(call);
-        var columns = columns(call, maker, function, base);
+        var columns = columns(call, call.resultType(), maker, function, base);
         if (json == null) {
             return Collections.emptyIterator();
         }
