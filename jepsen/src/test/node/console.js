@@ -25,12 +25,15 @@ async function connect({ port }, user = 'postgres') {
 
 const see = (text, within = page) => within.getByText(text).first().waitFor();
 const region = (name) => page.getByRole('region', { name, exact: true });
-const open = (name) => page.getByRole('link', { name }).press('Enter');
+const open = (name) => page.getByRole('link', { name, exact: true }).press('Enter');
 const outcome = (promise) => promise.then((result) => result.command, (error) => error.code);
 
 async function photograph(name) {
   await page.getByText('Loading …').first().waitFor({ state: 'hidden' });
   await page.screenshot({ path: `${screenshots}/${name}.png`, fullPage: true });
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.screenshot({ path: `${screenshots}/${name}-dark.png`, fullPage: true });
+  await page.emulateMedia({ colorScheme: 'light' });
   await page.setViewportSize({ width: 375, height: 700 });
   await page.screenshot({ path: `${screenshots}/${name}-phone.png`, fullPage: true });
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 375, `${name} fits a phone`);
@@ -159,6 +162,56 @@ async function showsCommitsThatWaitForAStandby() {
   await see('Healthy');
 }
 
+/** The statement runs on two other nodes than the console's, and waits for a lock as a routed session. */
+async function explainsASlowStatement() {
+  const [routed, local] = [await connect(third), await connect(leader)];
+  await local.query(`CREATE TABLE orders (id int PRIMARY KEY, customer text, total int);
+    INSERT INTO orders SELECT n, 'c' || n, 0 FROM generate_series(1, 2000) n; ANALYZE orders`);
+  const comment = `/* ${HTML} ${'The rest is a long comment. '.repeat(4000)}*/`;
+  const update = (client, customer) =>
+    client.query(`UPDATE orders SET total = total + 1 ${comment}\nWHERE customer IN ('${customer}', 'top-secret')`);
+  await update(routed, 'c7');
+  await local.query('CREATE INDEX by_customer ON orders (customer)');
+  await local.query('BEGIN');
+  await update(local, 'c7');
+  const waiting = update(routed, 'c7');
+  await region('Sessions').getByRole('row', { name: 'waits for a lock' }).getByRole('link', { name: 'UPDATE orders' }).press('Enter');
+  await see('for a locked row', region('Waits in the last 2 hours'));
+  await local.query('COMMIT');
+  await waiting;
+
+  const address = page.url();
+  await page.getByRole('button', { name: 'Sign off' }).click();
+  await page.goto('about:blank');
+  await page.goto(address);
+  await signOn('operator');
+  assert.ok((await page.getByRole('group', { name: 'Text' }).textContent()).endsWith(`${comment}\nWHERE customer IN ($2, $3)`));
+  await see(third.name, region('Trend'));
+  await see('Seq Scan on orders', page.getByRole('group', { name: 'Plan 1' }));
+  await see('Index Scan using by_customer', page.getByRole('group', { name: 'Plan 2' }));
+  assert.doesNotMatch(await page.innerText('body'), /top-secret/);
+  assert.equal(await page.evaluate(() => window.injected), undefined);
+  await photograph('statement');
+  await open('7 days');
+  await see('for a locked row', region('Waits in the last 7 days'));
+  await see(leader.name, region('Trend'));
+
+  await admin.query("CREATE ROLE visitor LOGIN PASSWORD 'visitor-password'");
+  await page.getByRole('button', { name: 'Sign off' }).click();
+  await signOn('visitor');
+  await see('The statements of other roles need the role pg_monitor.');
+  await photograph('unknown-statement');
+  assert.doesNotMatch(await page.innerText('body'), /orders|locked row/);
+  await page.getByRole('button', { name: 'Sign off' }).click();
+  await signOn('operator');
+  await open('Activity');
+  await region('Costliest statements').getByRole('link', { name: 'CREATE INDEX CONCURRENTLY' }).press('Enter');
+  await see('CREATE INDEX CONCURRENTLY ON stock (note)', region('Statement'));
+  await see('No plan is known', region('Plans'));
+  await page.goto(`${viewed.origin}/console/#statement/5/1&2`);
+  await see('This address names no statement');
+}
+
 async function showsTheBackups() {
   await open('Backups');
   await see(archive, region('Archive'));
@@ -226,7 +279,7 @@ async function worksWithoutAMajority() {
     page.on('request', (request) => request.url().startsWith(viewed.origin) || complaints.push(request.url()));
     page.on('response', (response) => [404, 500].includes(response.status()) && complaints.push(response.url()));
     for (const step of [prepare, signsOnWithASqlRole, refusesOtherSites, findsAndCancelsABlocker, showsCommitsThatWaitForAStandby,
-      showsTheBackups, findsUnusedIndexesAndListsJobs, switchesOverAndSeesTheLeaderDie, worksWithoutAMajority]) {
+      explainsASlowStatement, showsTheBackups, findsUnusedIndexesAndListsJobs, switchesOverAndSeesTheLeaderDie, worksWithoutAMajority]) {
       console.log(`${Math.round(process.uptime())} s: ${step.name}`);
       await step();
     }

@@ -102,7 +102,7 @@ import org.jspecify.annotations.Nullable;
 public final class SqlEngine implements Engine {
 
     private static final long TEXT_BYTES_KEPT = 32 << 20;
-    private static final long FINGERPRINT_BYTES_KEPT = 2 << 20;
+    private static final long FINGERPRINT_BYTES_KEPT = 8 << 20;
 
     /// The most bytes of syntax tree per character of text.
     private static final long TREE_BYTES = 64;
@@ -231,7 +231,7 @@ public final class SqlEngine implements Engine {
             var outline =
                     NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
             known = new Fingerprint(outline.id(), outline.innerId(), outline.text());
-            if (key.length() <= KEPT_LENGTH_MAX) {
+            if (key.length() <= NormalizedStatement.LENGTH_MAX) {
                 fingerprints.offer(key, known, 4L * key.length());
             }
         }
@@ -311,7 +311,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public Rows run(
+    public PlannedRows run(
             Prepared prepared,
             @Nullable Object[] given,
             StatementContext work,
@@ -331,7 +331,7 @@ public final class SqlEngine implements Engine {
                             : listener == null
                                     ? Executor.open(plan, execution)
                                     : new AutoExplainedRows(plan, execution, work, listener);
-            return new ExecutionRows(rows, execution);
+            return new ExecutionRows(rows, plan, execution);
         } catch (RuntimeException e) {
             execution.close();
             throw e;
@@ -520,7 +520,7 @@ public final class SqlEngine implements Engine {
 
     private Rows rows(Plan.Statement plan, StatementContext work) {
         var execution = execution(new @Nullable Object[0], work);
-        return new ExecutionRows(Executor.open(plan, execution), execution);
+        return new ExecutionRows(Executor.open(plan, execution), plan, execution);
     }
 
     /// Runs the query inside a DDL statement. The statement restarts if it had to wait for a table.

@@ -100,6 +100,7 @@ final class SqlUpkeep implements AutoCloseable {
         jobs.everywhere("sample position", cluster::samplePosition);
         new LoadRecorder(sessions.load(), gateway, cluster, identity.directory())
                 .addJobs(jobs, identity.member().name());
+        new WaitSampler(sessions).addJob(jobs);
         jobs.everywhere("discard intents", transactions.store()::runUpkeep);
         jobs.everywhere("delay replay", this::delayReplay);
         jobs.everywhere("watch sessions", () -> watchSessions(node.remoteSessions()));

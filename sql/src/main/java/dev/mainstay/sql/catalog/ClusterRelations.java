@@ -32,6 +32,7 @@ final class ClusterRelations {
         all.addAll(intake());
         all.addAll(load());
         all.addAll(archive());
+        all.addAll(statementDetails());
         var statements = statements();
         all.add(statements);
         all.add(ofMembers(13, "stat_statements", statements.name(), List.of(statements)));
@@ -194,6 +195,50 @@ final class ClusterRelations {
         add(specs, Oids.INT8, "wal_records wal_fpi");
         add(specs, Oids.NUMERIC, "wal_bytes");
         return relation(12, "pg_stat_statements", specs.toArray(ColumnSpec[]::new));
+    }
+
+    private static List<Relation> statementDetails() {
+        var calls = new ColumnSpec("calls", Oids.INT8);
+        var total = new ColumnSpec("total_exec_time", Oids.FLOAT8);
+        var max = new ColumnSpec("max_exec_time", Oids.FLOAT8);
+        return List.of(
+                ofStatements(40, "statement_texts", text("query")),
+                ofStatements(
+                        41,
+                        "statement_history",
+                        text("step"),
+                        timestamp("at"),
+                        calls,
+                        new ColumnSpec("rows", Oids.INT8),
+                        total,
+                        max),
+                ofStatements(
+                        42,
+                        "statement_waits",
+                        text("step"),
+                        timestamp("at"),
+                        text("wait_event_type"),
+                        text("wait_event"),
+                        new ColumnSpec("sampled_time", Oids.FLOAT8)),
+                ofStatements(
+                        43,
+                        "statement_plans",
+                        new ColumnSpec("planid", Oids.INT8),
+                        timestamp("first_call"),
+                        timestamp("last_call"),
+                        calls,
+                        total,
+                        max,
+                        text("plan")));
+    }
+
+    /// Defines a relation whose first columns name an entry of `ha.stat_statements`.
+    private static Relation ofStatements(int number, String name, ColumnSpec... own) {
+        var specs = new ArrayList<>(List.of(text("member")));
+        add(specs, Oids.OID, "userid dbid");
+        add(specs, Oids.INT8, "queryid");
+        specs.addAll(List.of(own));
+        return relation(number, name, specs.toArray(ColumnSpec[]::new));
     }
 
     private static void add(List<ColumnSpec> specs, int type, String names) {

@@ -10,7 +10,7 @@ import java.util.Set;
 public record NormalizedStatement(long id, long innerId, String text) {
 
     /// Only this many characters of a statement count.
-    private static final int LENGTH_MAX = 4_096;
+    public static final int LENGTH_MAX = 200_000;
 
     private static final Set<Token> EXPLAIN_WORDS =
             Set.of(Token.ANALYZE, Token.ANALYSE, Token.VERBOSE);
@@ -39,11 +39,10 @@ public record NormalizedStatement(long id, long innerId, String text) {
         }
         long id = hash(tokens, 0);
         int inner = innerStart(tokens);
-        // The parameters may be longer than the constants were.
-        return new NormalizedStatement(
-                id,
-                inner == 0 ? id : hash(tokens, inner),
-                text.substring(0, Math.min(text.length(), LENGTH_MAX)));
+        if (to - from > LENGTH_MAX) {
+            text.append(" ...");
+        }
+        return new NormalizedStatement(id, inner == 0 ? id : hash(tokens, inner), text.toString());
     }
 
     private static long hash(Tokens tokens, int from) {

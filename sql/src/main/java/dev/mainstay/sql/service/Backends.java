@@ -29,7 +29,19 @@ public interface Backends {
             String query,
             long queryId,
             @Nullable String waitsFor,
-            @Nullable WaitEvent otherWait) {}
+            @Nullable WaitEvent otherWait) {
+
+        public @Nullable String waitEventType() {
+            if (waitsFor != null) {
+                return waitsFor.equals("SyncRep") ? "IPC" : "Lock";
+            }
+            return otherWait == null ? null : otherWait.type;
+        }
+
+        public @Nullable String waitEvent() {
+            return waitsFor != null || otherWait == null ? waitsFor : otherWait.label;
+        }
+    }
 
     List<Activity> all();
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.sql.service.BackendSignals.Signal;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,31 @@ public sealed interface MemberRequest {
     /// Asks how often the member has scanned the indexes of a database.
     record IndexScans(int database) implements AboutSessions {}
 
+    /// Asks for a page of the member's rows of a view `ha.statement_*`.
+    ///
+    /// @param database 0 for all
+    /// @param queryId 0 for all
+    /// @param after what the page before has ended with; 0 for the first page
+    record StatementDetails(Kind kind, int database, long queryId, long after)
+            implements AboutSessions {
+
+        public enum Kind {
+            TEXTS,
+            HISTORY,
+            WAITS,
+            PLANS;
+
+            /// Returns the name of the view, which is also the verb of the request.
+            public String view() {
+                return "statement_" + name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        public StatementDetails continuedAfter(long last) {
+            return new StatementDetails(kind, database, queryId, last);
+        }
+    }
+
     /// Asks for the states of the member's background jobs.
     record JobStates() implements MemberRequest {}
 
@@ -89,6 +115,8 @@ public sealed interface MemberRequest {
             case LoadSamples(var isByMinute, var step) ->
                     utf8((isByMinute ? "load by minute " : "load ") + step);
             case IndexScans(var database) -> utf8("index scans " + database);
+            case StatementDetails(var kind, var database, var queryId, var after) ->
+                    utf8(kind.view() + " " + database + " " + queryId + " " + after);
             case JobStates _ -> utf8("jobs");
             case LogProgress _ -> utf8("progress");
             case LeaderSightings _ -> utf8("leaders");
@@ -116,6 +144,15 @@ public sealed interface MemberRequest {
         // The other requests are a verb, followed by numbers.
         var words = text.split(" (?=-?[0-9])", -1);
         try {
+            for (var kind : StatementDetails.Kind.values()) {
+                if (words.length == 4 && words[0].equals(kind.view())) {
+                    return new StatementDetails(
+                            kind,
+                            Integer.parseInt(words[1]),
+                            Long.parseLong(words[2]),
+                            Long.parseLong(words[3]));
+                }
+            }
             return decode(
                     words[0], Arrays.stream(words).skip(1).mapToInt(Integer::parseInt).toArray());
         } catch (NumberFormatException _) {

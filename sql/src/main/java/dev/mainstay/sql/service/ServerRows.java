@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,9 @@ public interface ServerRows {
     /// Returns a view's rows as maps from column name to value; a missing column is null. Empty for
     /// an unknown view.
     List<Map<String, @Nullable Object>> rows(String relation);
+
+    /// Returns the rows of all members that the current user may see in a view `ha.statement_*`.
+    Iterator<Map<String, @Nullable Object>> statementRows(MemberRequest.StatementDetails request);
 
     /// Makes the row of the current database in `pg_stat_database` count from now on.
     void resetDatabaseCounters();

@@ -117,11 +117,24 @@ public interface Engine {
     /// row that it changed.
     ///
     /// @param listener null unless `auto_explain` wants the plan
-    Rows run(
+    PlannedRows run(
             Prepared prepared,
             @Nullable Object[] arguments,
             StatementContext work,
             @Nullable PlanListener listener);
+
+    /// The rows of a planned statement.
+    interface PlannedRows extends Rows {
+        /// Returns the plan that computes the rows, whose names are those of `catalog`.
+        ExecutedPlan executedPlan(CatalogView catalog);
+    }
+
+    /// The plan of one run, without the values of that run; see `PlanOutline`.
+    interface ExecutedPlan {
+        long shape();
+
+        String text();
+    }
 
     /// Hears of a statement that has ended without an error.
     interface PlanListener {

@@ -50,6 +50,7 @@ public final class OpenQuery implements Rows {
         var plan = Objects.requireNonNull(compiled.prepared());
         var listener = context.log.plans.listener(compiled.source().text(), plan, arguments);
         var rows = context.engine().run(plan, arguments, context.work(), listener);
+        context.tracking.notePlan(rows);
         // A cursor or a function may stop at any row.
         rows.expect(0);
         var query = new OpenQuery(context, plan, !plan.isReadOnly() && !compiled.isQuery(), rows);

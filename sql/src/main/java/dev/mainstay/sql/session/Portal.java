@@ -61,6 +61,9 @@ public final class Portal {
     long sentRows;
     boolean isCounted;
 
+    /// The plan that the portal has started, if the statistics want it.
+    Engine.@Nullable ExecutedPlan executedPlan;
+
     /// For the log: the name of the bound statement, and the types of the arguments if a setting
     /// asks for their values.
     String statementName = "";

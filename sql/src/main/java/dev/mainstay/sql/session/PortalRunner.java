@@ -158,6 +158,7 @@ final class PortalRunner {
         if (compiled.isQuery()) {
             // As in PostgreSQL, a query keeps the snapshot of its Bind.
             portal.start(dispatcher.start(compiled, values));
+            context.tracking.passPlanTo(portal);
         }
         justBound = portal;
         boundAt = context.statement();
@@ -308,10 +309,12 @@ final class PortalRunner {
                 client.columns(running.columns(), formats);
             }
             var tag = send(portal, running, formats, max);
-            portal.spentNanos += System.nanoTime() - begun;
+            long nanos = System.nanoTime() - begun;
+            portal.spentNanos += nanos;
+            context.tracking.passPlanTo(portal);
             if (tag != null && !portal.isCounted) {
                 portal.isCounted = true;
-                context.tracking.record(portal, running);
+context.tracking.record(portal, running, nanos);
             }
             return tag;
         });

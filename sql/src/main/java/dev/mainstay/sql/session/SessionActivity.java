@@ -53,6 +53,10 @@ public final class SessionActivity {
         context.tracking.clear();
     }
 
+    boolean isRunning() {
+        return isRunning;
+    }
+
     /// Returns when the current message has arrived.
     long messageMicros() {
         return queryMicros;
@@ -63,6 +67,7 @@ public final class SessionActivity {
     void idle(boolean isStatement) {
         context.queryText = null;
         context.log.source = null;
+        context.tracking.forgetPlan();
         if (isRunning) {
             long now = SessionClock.micros();
             activeMicros.addAndGet(now - stateMicros);

@@ -274,6 +274,19 @@ public final class Sessions implements Backends, AutoCloseable {
         }
     }
 
+    /// Notes what each running statement waits for, for `ha.statement_waits`.
+    ///
+    /// @param millis the time since the last sample
+    public void sampleWaits(double millis) {
+        open.values()
+                .forEach(session -> session.context().tracking.sample(session.activity, millis));
+    }
+
+    /// Returns whether `pg_stat_statements` is on.
+    public boolean tracksStatements() {
+        return catalog.tracksStatements();
+    }
+
     /// Chooses the snapshots that [#runWatchdog] ends to free disk space, and returns how many it
     /// has added. Called by the same thread.
     ///

@@ -5,6 +5,8 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.log.Secrets;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.load.StatementProfile;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a session's statements their query ids, as `compute_query_id` asks, and adds them to
@@ -16,12 +18,17 @@ public final class StatementTracking {
 
     private final SessionContext context;
 
-    /// The id of the current or last statement; 0 for none. Volatile: the session's thread writes
-    /// it for `pg_stat_activity`.
-    private volatile long queryId;
+    /// The current or last statement; null if it has no id. Volatile: the session's thread writes
+    /// it, for `pg_stat_activity` and [#sample].
+    private volatile Engine.@Nullable Fingerprint current;
 
-    /// The text of `queryId`.
-    private String text = "";
+    /// The role that has begun `current`, and whether the settings let it be counted. Both change only while `current` is null.
+    private int role;
+
+    private boolean isSampled;
+
+    /// The plan that the client's statement has started, until its portal takes it.
+    private Engine.@Nullable ExecutedPlan started;
 
     /// Whether the current statement has been recorded, and whether it is being retried after that.
     private boolean isRecorded;
@@ -33,7 +40,8 @@ public final class StatementTracking {
     }
 
     long queryId() {
-        return queryId;
+        var statement = current;
+        return statement == null ? 0 : statement.id();
     }
 
     private boolean computesIds() {
@@ -46,8 +54,8 @@ public final class StatementTracking {
 
     /// Notes that a text has arrived, which is not parsed yet.
     void clear() {
-        if (queryId != 0) {
-            queryId = 0;
+        if (current != null) {
+            current = null;
         }
     }
 
@@ -56,20 +64,24 @@ public final class StatementTracking {
     void begin(StatementSource source) {
         isRecorded = false;
         isRepeated = false;
-        if (!computesIds()) {
-            clear();
-            return;
+        started = null;
+        clear();
+if (!computesIds()) {
+return;
         }
         var prepared = preparedBy(source);
         var fingerprint = context.engine().fingerprint(prepared == null ? source : prepared);
-        queryId = prepared == null ? fingerprint.id() : fingerprint.innerId();
-        text = fingerprint.text();
-        if (source.statement() instanceof ObjectStmt.DoStmt
+        if (prepared != null) {
+            fingerprint = new Engine.Fingerprint(fingerprint.innerId(), 0, fingerprint.text());
+        } else if (source.statement() instanceof ObjectStmt.DoStmt
                 && !Secrets.isSensitive(source.statementText())) {
             // The body is a string constant, and all that tells two blocks apart.
-            text = source.statementText();
-            queryId = fingerprint.id() ^ text.hashCode();
+            var text = source.statementText();
+            fingerprint = new Engine.Fingerprint(fingerprint.id() ^ text.hashCode(), 0, text);
         }
+        role = context.identity.currentRole();
+        isSampled = isTracked(source.statement());
+        current = fingerprint;
     }
 
     private @Nullable StatementSource preparedBy(StatementSource source) {
@@ -85,27 +97,86 @@ public final class StatementTracking {
         isRepeated = isRecorded;
     }
 
+    private boolean isCounted() {
+        return context.node.tracksStatements() && context.client.isCounted();
+    }
+
+    /// Notes that a plan has started. The plans of functions and triggers do not count.
+    public void notePlan(Engine.PlannedRows rows) {
+        if (current != null && !context.isInside() && isCounted()) {
+            started = rows.executedPlan(context.view());
+        }
+    }
+
+    /// Gives a portal the plan that it has just started, if there is one.
+    void passPlanTo(Portal portal) {
+        if (started != null) {
+            portal.executedPlan = started;
+            started = null;
+        }
+    }
+
+    /// Drops the plan of a statement that has failed.
+    void forgetPlan() {
+        started = null;
+    }
+
     /// Adds the current statement's finished portal to `pg_stat_statements`.
-    void record(Portal portal, RunningStatement finished) {
-        if (isRepeated
-                || !context.node.catalog().tracksStatements()
-                || !context.client.isCounted()
-                || !isTracked(portal.compiled.source().statement())) {
+    ///
+    /// @param lastNanos how long the portal has run for the current message
+    void record(Portal portal, RunningStatement finished, long lastNanos) {
+        if (isRepeated || !isCounted() || !isTracked(portal.compiled.source().statement())) {
             return;
         }
-        if (queryId == 0) {
+        if (current == null) {
             // The node may have learned of the extension only from this statement's snapshot.
             begin(portal.compiled.source());
         }
-        if (queryId != 0) {
-            isRecorded = true;
-            context.node.statements.add(
-                    context.databaseOid,
-                    context.identity.currentRole(),
-                    queryId,
-                    text,
-                    portal.spentNanos,
-                    finished.isCounted() ? portal.sentRows : rowsIn(finished.tag()));
+        var statement = current;
+        if (statement == null) {
+            return;
+        }
+        isRecorded = true;
+        var key =
+                new StatementTimes.Key(
+                        context.databaseOid, context.identity.currentRole(), statement.id());
+        var plan = portal.executedPlan;
+        long shape = plan == null ? StatementTimes.NO_PLAN : plan.shape();
+        // This is close to the end of the call, and needs no reading of the clock.
+        long micros = context.env.statementMicros() + lastNanos / 1_000;
+        double millis = portal.spentNanos / 1e6;
+        long rows = finished.isCounted() ? portal.sentRows : rowsIn(finished.tag());
+var times = context.node.statements;
+        if (times.add(key, statement.text(), shape, micros, millis, rows)
+                && plan != null) {
+            times.setPlanText(key, shape, textOf(plan), millis);
+        }
+    }
+
+    /// The statement has succeeded, and must not fail for the sake of statistics.
+    private static String textOf(Engine.ExecutedPlan plan) {
+        try {
+            return plan.text();
+        } catch (RuntimeException | StackOverflowError e) {
+            if (e instanceof SqlException error && error.isInterrupt()) {
+                throw error;
+            }
+            return "The plan cannot be shown: " + e.getClass().getSimpleName();
+        }
+    }
+
+    /// Counts a sample of what the running statement waits for. Any thread.
+    void sample(SessionActivity activity, double millis) {
+        var statement = current;
+        if (statement == null || !isSampled || !activity.isRunning() || !isCounted()) {
+            return;
+        }
+        var key = new StatementTimes.Key(context.databaseOid, role, statement.id());
+        var now = activity.now();
+        if (now.queryId() == statement.id() && now.state().equals("active")) {
+            var wait = new StatementProfile.Wait(now.waitEventType(), now.waitEvent());
+            context.node.statements.addWait(
+                    key, statement.text(), wait, SessionClock.micros(), millis);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Shape18;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.service.MemberRequest.StatementDetails;
 import dev.mainstay.sql.service.SystemTables;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -131,6 +132,9 @@ public final class SystemCatalog implements SystemTables {
         tables.put("ha.progress", served("ha.progress"));
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
         tables.put("ha.stat_statements", served("ha.stat_statements"));
+        for (var kind : StatementDetails.Kind.values()) {
+            tables.put("ha." + kind.view(), new StatementTable(kind));
+        }
     }
 
     private static void seeds(Map<String, SystemScan.Table> tables) {

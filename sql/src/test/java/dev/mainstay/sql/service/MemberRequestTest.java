@@ -46,6 +46,10 @@ class MemberRequestTest {
         assertWire(new MemberRequest.LoadSamples(false, 0), "load 0");
         assertWire(new MemberRequest.LoadSamples(true, 7), "load by minute 7");
         assertWire(new MemberRequest.IndexScans(5), "index scans 5");
+        assertWire(
+                new MemberRequest.StatementDetails(
+                        MemberRequest.StatementDetails.Kind.PLANS, -5, Long.MIN_VALUE, 7),
+                "statement_plans -5 -9223372036854775808 7");
         assertWire(new JobStates(), "jobs");
         assertWire(new MemberRequest.LeaderSightings(), "leaders");
         assertWire(new LogProgress(), "progress");

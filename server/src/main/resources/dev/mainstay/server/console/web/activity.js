@@ -4,6 +4,7 @@ import { sessionButtons } from './actions.js';
 import { context } from './api.js';
 import { badge, code, el, note, table } from './dom.js';
 import { duration, number } from './format.js';
+import { statementLink } from './statement.js';
 
 const who = ({ pid, member }) => `${pid} on ${member}`;
 
@@ -28,7 +29,7 @@ function blocking(sessions) {
       waiters.includes(session) ? badge(`waits for ${session.blockers.slice(0, 3).join(', ')}`, 'warn') : badge('blocks', 'bad'),
       ' ', el('strong', {}, who(session)), ` ${session.usename}`,
       session.state && `, ${session.state} for ${duration(session.state_seconds)} `, sessionButtons(session),
-      el('p', {}, code(session.query)),
+      el('p', {}, statementLink(session)),
       below.length > 0 && el('ul', {}, below.map(draw)));
   };
   const roots = sessions.filter((session) => !waiters.includes(session) && waitersOf(session).length > 0);
@@ -49,7 +50,7 @@ function sessionList(rows) {
       User: (row) => [`${row.usename} in ${row.datname}`, note(row.application_name)],
       State: (row) => [stateOf(row), note(duration(row.state_seconds))],
       'Transaction age': (row) => duration(row.transaction_seconds),
-      Statement: (row) => code(row.query),
+      Statement: statementLink,
       Actions: sessionButtons,
     }, 'No client is connected.'),
     !context.user.sees_all && note('The statements of other roles need the role pg_monitor.'),
@@ -70,7 +71,7 @@ const statements = (rows) => table(rows, {
   'Mean time': (row) => duration(row.seconds / row.calls),
   Rows: (row) => number(row.rows),
   Database: (row) => row.datname,
-  Statement: (row) => code(row.query),
+  Statement: statementLink,
 }, ['Nothing is counted yet. The nodes count statements after ', code('CREATE EXTENSION pg_stat_statements'), '.']);
 
 export default () => [

@@ -2,7 +2,7 @@
 //
 // A page is a list of sections. A section has a `title`, the names of its `reports`, and either
 // `render(...reports)`, which returns its content, or `draw(element, ...reports)`. It may have
-// `controls`, and the `seconds` between two refreshes. The address `#PAGE/TEXT` passes a page the text.
+// `controls`, and the `seconds` between two refreshes. The address `#PAGE/A/B` passes a page the texts.
 
 import activity from './activity.js';
 import { call, context, hasToken, signOff, signOn } from './api.js';
@@ -13,8 +13,9 @@ import failovers from './failovers.js';
 import { healthBanner, silenceBanner } from './health.js';
 import nodes from './nodes.js';
 import overview from './overview.js';
+import statement from './statement.js';
 
-const PAGES = new Map(Object.entries({ overview, failovers, activity, databases, nodes, backups }));
+const PAGES = new Map(Object.entries({ overview, failovers, activity, databases, nodes, backups, statement }));
 
 /** Rises whenever the page changes, which ends the refreshing of the page before. */
 let generation = 0;
@@ -61,13 +62,14 @@ function setSignedOn(isSignedOn) {
 function showPage() {
   setSignedOn(true);
   byId('outcome').replaceChildren();
-  const [wanted, argument] = location.hash.slice(1).split('/');
+  const [wanted, ...parts] = location.hash.slice(1).split('/');
   const name = PAGES.has(wanted) ? wanted : 'overview';
-  document.querySelectorAll('header nav a').forEach((link) => { link.ariaCurrent = link.hash === `#${name}` ? 'page' : null; });
+  const tab = name === 'statement' ? 'activity' : name;
+  document.querySelectorAll('header nav a').forEach((link) => { link.ariaCurrent = link.hash === `#${tab}` ? 'page' : null; });
   keepCurrent(['health'],
     ([health]) => update(byId('health'), healthBanner(health)),
     (error) => update(byId('health'), silenceBanner(error)));
-  byId('page').replaceChildren(...PAGES.get(name)(argument).map(startSection));
+  byId('page').replaceChildren(...PAGES.get(name)(...parts).map(startSection));
 }
 
 function showSignOn(message) {

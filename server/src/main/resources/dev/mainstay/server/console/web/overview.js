@@ -3,9 +3,9 @@
 import { switchoverButton } from './actions.js';
 import { context } from './api.js';
 import { badge, el, note } from './dom.js';
-import { bytes, duration } from './format.js';
+import { bytes, duration, number } from './format.js';
 import { consoleLink } from './health.js';
-import { loadPlots } from './plots.js';
+import { periodLinks, plotter } from './plots.js';
 
 const box = (tone, name, role, ...lines) =>
   el('div', { class: `box ${tone}` }, el('strong', {}, name), ' ', badge(role, tone), lines);
@@ -53,6 +53,18 @@ function topology(members, upstreams, senders, slots) {
   return el('ul', { class: 'tree' }, [...nodes.filter(({ upstream }) => !upstream), ...nodes].map(draw));
 }
 
+const FIGURES = [
+  { key: 'transactions', title: 'Transactions per second', format: number },
+  { key: 'errors', title: 'Errors per second', format: number },
+  { key: 'statement_p50', title: 'Statement latency, median (ms)', format: number },
+  { key: 'statement_p99', title: 'Statement latency, 99th percentile (ms)', format: number },
+  { key: 'commit_p50', title: 'Commit latency, median (ms)', format: number },
+  { key: 'commit_p99', title: 'Commit latency, 99th percentile (ms)', format: number },
+  { key: 'cpu', title: 'Processor time (cores)', format: number },
+  { key: 'memory', title: 'Resident memory', format: bytes },
+  { key: 'disk', title: 'Free disk space', format: bytes, isRestricted: true },
+];
+
 const MINUTES = { hour: '2-digit', minute: '2-digit' };
 const PERIODS = [
   { name: '', label: '10 minutes', step: 2, clock: { timeStyle: 'medium' } },
@@ -63,14 +75,12 @@ const PERIODS = [
 
 function load(chosen) {
   const period = PERIODS.find(({ name }) => name === chosen) ?? PERIODS[0];
-  const link = (each) =>
-    el('a', { href: `#overview/${each.name}`, 'aria-current': each === period }, each.label);
   return {
     title: 'Load',
-    controls: el('nav', { 'aria-label': 'Period' }, PERIODS.map(link)),
+    controls: periodLinks('overview', PERIODS, period),
     reports: [period.length ? `history?${period.step}&${period.length}` : 'load', 'failovers'],
     seconds: period.length ? 30 : 2,
-    draw: loadPlots(period),
+    draw: plotter(period, FIGURES),
   };
 }
 

@@ -52,7 +52,7 @@ public final class Explain {
             lines(statement, catalog, options, measured, gathers, summary).forEach(text::add);
             return text.toString();
         }
-        var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose()).build();
+        var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose(), null).build();
         root.markParallel(gathers, List.of());
         var document = new LinkedHashMap<String, Object>(heading);
         document.putAll(new ExplainDocument(options, measured).build(root, summary));
@@ -70,7 +70,7 @@ public final class Explain {
             ActualFigures.@Nullable Source measured,
             Function<Plan, @Nullable Gather> gathers,
             Summary summary) {
-        var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose()).build();
+        var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose(), null).build();
         root.markParallel(gathers, List.of());
         if (options.format() == ExplainOptions.Format.TEXT) {
             return new TextLayout(options, measured).write(root, summary);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Names the columns of a step. A plan has only slots, so each name is traced back to a scan.
 final class ExplainColumns {
@@ -16,13 +17,19 @@ final class ExplainColumns {
     private final CatalogView catalog;
     private final List<Plan> subPlans;
     private final boolean isQualified;
+    private final @Nullable PlanOutline outline;
     private final Map<Integer, String> parameters = new HashMap<>();
 
     /// @param isQualified whether names include the table's alias
-    ExplainColumns(CatalogView catalog, List<Plan> subPlans, boolean isQualified) {
+    ExplainColumns(
+            CatalogView catalog,
+            List<Plan> subPlans,
+            boolean isQualified,
+            @Nullable PlanOutline outline) {
         this.catalog = catalog;
         this.subPlans = subPlans;
         this.isQualified = isQualified;
+        this.outline = outline;
     }
 
     /// Remembers what a parameter stands for.
@@ -34,6 +41,7 @@ final class ExplainColumns {
     ExplainExpressions over(Plan... inputs) {
         return new ExplainExpressions(
                 catalog,
+                outline,
                 expression ->
                         switch (expression) {
                             case Expr.Slot slot ->
@@ -51,6 +59,7 @@ final class ExplainColumns {
     ExplainExpressions inside(Plan plan) {
         return new ExplainExpressions(
                 catalog,
+                outline,
                 expression ->
                         expression instanceof Expr.Slot slot
                                 ? column(plan, slot.column())
@@ -128,6 +137,7 @@ final class ExplainColumns {
     ExplainExpressions returned(Plan.Modify modify) {
         return new ExplainExpressions(
                 catalog,
+                outline,
                 expression ->
                         expression instanceof Expr.Slot slot && slot.input() == 0
                                 ? written(modify, slot.column())
@@ -138,6 +148,7 @@ final class ExplainColumns {
     ExplainExpressions conflicting(Plan.Modify modify) {
         return new ExplainExpressions(
                 catalog,
+                outline,
                 expression ->
                         expression instanceof Expr.Slot slot
                                 ? (slot.input() == 0 ? quoted(modify.alias()) : "excluded")

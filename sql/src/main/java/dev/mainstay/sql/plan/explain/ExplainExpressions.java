@@ -22,19 +22,27 @@ import org.jspecify.annotations.Nullable;
 final class ExplainExpressions {
 
     private final CatalogView catalog;
+    private final @Nullable PlanOutline outline;
     private final Function<Expr, String> names;
 
+    /// @param outline null to show the constants
     /// @param names returns the text for an [Expr.Slot] or an execution [Expr.Param]
-    ExplainExpressions(CatalogView catalog, Function<Expr, String> names) {
+    ExplainExpressions(
+            CatalogView catalog, @Nullable PlanOutline outline, Function<Expr, String> names) {
         this.catalog = catalog;
+        this.outline = outline;
         this.names = names;
     }
 
     String of(Expr expression) {
+        return outline == null || outline.takeExpression() ? whole(expression) : "...";
+    }
+
+    private String whole(Expr expression) {
         return switch (expression) {
             case Expr.Slot _ -> names.apply(expression);
             case Expr.Param e -> e.isExecution() ? names.apply(e) : "$" + e.number();
-            case Expr.Const e -> constant(e);
+            case Expr.Const e -> outline == null ? constant(e) : "?";
             case Expr.Var e -> "column" + e.attribute();
             case Expr.FunctionCall e when SqlJsonCalls.form(e) != null ->
                     ExplainSqlJson.of(e, this, catalog);

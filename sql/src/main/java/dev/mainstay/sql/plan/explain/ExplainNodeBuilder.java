@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the [ExplainNode]s of a statement.
 final class ExplainNodeBuilder {
@@ -28,7 +29,12 @@ final class ExplainNodeBuilder {
     private final ExplainColumns names;
     private final Set<Integer> shown = new HashSet<>();
 
-    ExplainNodeBuilder(Plan.Statement statement, CatalogView catalog, boolean isVerbose) {
+    /// @param outline null to show the constants
+    ExplainNodeBuilder(
+            Plan.Statement statement,
+            CatalogView catalog,
+            boolean isVerbose,
+            @Nullable PlanOutline outline) {
         this.statement = statement;
         this.catalog = catalog;
         this.isVerbose = isVerbose;
@@ -36,7 +42,8 @@ final class ExplainNodeBuilder {
         for (var plan : statement.subPlans()) {
             scans += StepContents.tables(plan);
         }
-        this.names = new ExplainColumns(catalog, statement.subPlans(), isVerbose || scans > 1);
+        this.names =
+                new ExplainColumns(catalog, statement.subPlans(), isVerbose || scans > 1, outline);
     }
 
     ExplainNode build() {
@@ -180,11 +187,7 @@ final class ExplainNodeBuilder {
     }
 
     private ExplainNode on(
-            ExplainNode node,
-            Relation table,
-            String alias,
-            Plan plan,
-            @org.jspecify.annotations.Nullable Expr filter) {
+            ExplainNode node, Relation table, String alias, Plan plan, @Nullable Expr filter) {
         var schema = catalog.namespace(table.namespace());
         node.kind("Relation Name", table.name());
         var name = ExplainColumns.quoted(table.name());

@@ -43,7 +43,8 @@ final class ExplainSqlJson implements SqlJsonSyntax.Output {
     @Override
     public void literal(Expr.Const constant) {
         var typed = expressions.of(constant);
-        add(typed.substring(0, typed.lastIndexOf("::")));
+        int cast = typed.lastIndexOf("::");
+        add(cast < 0 ? typed : typed.substring(0, cast));
     }
 
     @Override

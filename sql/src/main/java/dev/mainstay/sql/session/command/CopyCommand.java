@@ -299,6 +299,7 @@ final class CopyCommand {
         long count = 0;
         var listener = context.log.plans.listener(source.text(), prepared, Session.NO_ARGUMENTS);
         try (var rows = context.engine().run(prepared, Session.NO_ARGUMENTS, work, listener)) {
+            context.tracking.notePlan(rows);
             var sink = progress.counted(context.client.copyOut(options.isBinary(), columns.size()));
             var writer = new CopyWriter(options, columns, sink, context.env.formats());
             writer.begin();

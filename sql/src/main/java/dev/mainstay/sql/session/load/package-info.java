@@ -5,6 +5,9 @@
 /// samples of the other members, and keeps all of them in files of a fixed size ([LoadHistory],
 /// [SampleRing]). So a member's history outlives it. The files are not synced, and a node runs on
 /// without them if they cannot be written.
+///
+/// [StatementProfile] is the history of one statement. Like `pg_stat_statements`, it is kept only
+/// in the memory of the node that has run the statement.
 @NullMarked
 package dev.mainstay.sql.session.load;
 

@@ -8,7 +8,6 @@ import dev.mainstay.sql.service.Backends.Activity;
 import dev.mainstay.sql.service.MemberRequest;
 import dev.mainstay.sql.service.MemberRequest.SessionReport;
 import dev.mainstay.sql.service.ServerRows;
-import dev.mainstay.sql.session.CommitWait;
 import dev.mainstay.sql.session.LoadedKeySignals;
 import dev.mainstay.sql.session.MemberRows;
 import dev.mainstay.sql.session.OpenSnapshots;
@@ -26,6 +25,7 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,6 +94,12 @@ public final class SessionViews implements ServerRows {
             case "pg_locks" -> new LockView(context.node, context).rows();
             default -> List.of();
         };
+    }
+
+    @Override
+    public Iterator<Map<String, @Nullable Object>> statementRows(
+            MemberRequest.StatementDetails request) {
+        return new StatementViews(context, request);
     }
 
     @Override
@@ -170,6 +176,7 @@ public final class SessionViews implements ServerRows {
             case SessionReport.ACTIVITY -> activities(sessions);
             case SessionReport.LOCKS -> new LockView(sessions, null).rows();
             case SessionReport.STATEMENTS -> sessions.statements.shortRows();
+            case MemberRequest.StatementDetails details -> sessions.statements.page(details);
             case SessionReport.SUBSCRIPTIONS -> SubscriptionSignals.handle(sessions, request);
             case SessionReport.LOAD_HISTORY ->
                     sessions.load().own(LoadHistory.Resolution.SECONDS, 0);
@@ -249,13 +256,8 @@ public final class SessionViews implements ServerRows {
         row.put("query_start", moment(session.queryMicros()));
         row.put("state_change", session.stateMicros());
         row.put("state", session.state());
-        var waitType = CommitWait.EVENT.equals(session.waitsFor()) ? "IPC" : "Lock";
-        row.put("wait_event_type", session.waitsFor() == null ? null : waitType);
-        row.put("wait_event", session.waitsFor());
-        if (session.waitsFor() == null && session.otherWait() != null) {
-            row.put("wait_event_type", session.otherWait().type);
-            row.put("wait_event", session.otherWait().label);
-        }
+        row.put("wait_event_type", session.waitEventType());
+        row.put("wait_event", session.waitEvent());
         row.put("query_id", session.queryId() == 0 ? null : session.queryId());
         row.put("query", session.query());
 
