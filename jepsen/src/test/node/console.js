@@ -182,6 +182,7 @@ async function explainsASlowStatement() {
 
   const address = page.url();
   await page.getByRole('button', { name: 'Sign off' }).click();
+  await page.getByLabel('User').waitFor();
   await page.goto('about:blank');
   await page.goto(address);
   await signOn('operator');

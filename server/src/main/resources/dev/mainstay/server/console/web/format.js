@@ -3,7 +3,7 @@
 const orEmpty = (format) => (value) => (value == null ? '' : format(value));
 
 export const number = orEmpty((value) =>
-  value.toLocaleString('en', { maximumFractionDigits: value < 1 ? 2 : value < 100 ? 1 : 0 }));
+  value.toLocaleString('en', value < 1 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: value < 100 ? 1 : 0 }));
 
 export const bytes = orEmpty((value) => {
   const power = Math.min(4, Math.floor(Math.log10(Math.max(1, value)) / 3));

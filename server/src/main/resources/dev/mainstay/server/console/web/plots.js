@@ -45,6 +45,12 @@ function markChanges(plot, changes) {
   ctx.restore();
 }
 
+/** Returns the indexes of the values that have no neighbour, and that no line shows. */
+function isolated(plot, series) {
+  const values = plot.data[series];
+  return [...values.keys()].filter((at) => values[at] != null && values[at - 1] == null && values[at + 1] == null);
+}
+
 function createPlot(holder, { format }, members, { period, changes }) {
   const axis = { stroke: '#7a828c', grid: { stroke: '#8883', width: 1 }, ticks: { show: false } };
   const clock = (seconds) => new Date(seconds * 1000).toLocaleString('en-GB', period.clock);
@@ -65,7 +71,8 @@ function createPlot(holder, { format }, members, { period, changes }) {
     series: [
       { label: 'At', value: (_, at) => (at == null ? 'now' : clock(at)) },
       ...members.map((label) => ({
-        label, value, width: 2, stroke: colorOf(label, members), points: { show: true, size: 3 },
+        label, value, width: 2, stroke: colorOf(label, members),
+        points: { show: false, size: 6, fill: colorOf(label, members), filter: isolated },
       })),
     ],
   }, [[], ...members.map(() => [])], holder);
