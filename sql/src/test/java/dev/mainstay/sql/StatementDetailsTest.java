@@ -245,7 +245,8 @@ class StatementDetailsTest {
         ask("select 1 as tracked");
         server.sessions().sampleWaits(100);
 
-        assertThat(details("distinct query", "statement_waits", "", "")).isEqualTo("select $1 as tracked");
+        assertThat(details("distinct query", "statement_waits", "", ""))
+                .isEqualTo("select $1 as tracked");
     }
 
     @Test

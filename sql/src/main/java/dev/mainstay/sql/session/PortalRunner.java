@@ -314,7 +314,7 @@ final class PortalRunner {
             context.tracking.passPlanTo(portal);
             if (tag != null && !portal.isCounted) {
                 portal.isCounted = true;
-context.tracking.record(portal, running, nanos);
+                context.tracking.record(portal, running, nanos);
             }
             return tag;
         });

@@ -22,7 +22,7 @@ public final class StatementTimes {
 
     private static final int KINDS_MAX = 5_000;
     private static final int TEXT_CHARACTERS_MAX = 200_000;
-private static final int CHARACTERS_MAX = 8 << 20;
+    private static final int CHARACTERS_MAX = 8 << 20;
     private static final int PROFILE_BYTES_MAX = 16 << 20;
     private static final int TOLD_CHARACTERS_MAX = 500;
 
@@ -138,7 +138,11 @@ private static final int CHARACTERS_MAX = 8 << 20;
     private Sums sumsOf(Key key, String whole) {
         var sums = all.get(key);
         if (sums == null) {
-            var text = whole.length() <= TEXT_CHARACTERS_MAX ? whole : whole.substring(0, whole.offsetByCodePoints(TEXT_CHARACTERS_MAX, -1)) + " ...";
+            var text =
+                    whole.length() <= TEXT_CHARACTERS_MAX
+                            ? whole
+                            : whole.substring(0, whole.offsetByCodePoints(TEXT_CHARACTERS_MAX, -1))
+                                    + " ...";
             if (all.size() >= KINDS_MAX || characters + text.length() > CHARACTERS_MAX) {
                 forgetRare();
             }

@@ -4,8 +4,8 @@ import dev.mainstay.sql.ast.ObjectStmt;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
-import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.log.Secrets;
 import dev.mainstay.sql.session.load.StatementProfile;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,8 @@ public final class StatementTracking {
     /// it, for `pg_stat_activity` and [#sample].
     private volatile Engine.@Nullable Fingerprint current;
 
-    /// The role that has begun `current`, and whether the settings let it be counted. Both change only while `current` is null.
+    /// The role that has begun `current`, and whether the settings let it be counted. Both change
+    /// only while `current` is null.
     private int role;
 
     private boolean isSampled;
@@ -66,8 +67,8 @@ public final class StatementTracking {
         isRepeated = false;
         started = null;
         clear();
-if (!computesIds()) {
-return;
+        if (!computesIds()) {
+            return;
         }
         var prepared = preparedBy(source);
         var fingerprint = context.engine().fingerprint(prepared == null ? source : prepared);
@@ -146,9 +147,8 @@ return;
         long micros = context.env.statementMicros() + lastNanos / 1_000;
         double millis = portal.spentNanos / 1e6;
         long rows = finished.isCounted() ? portal.sentRows : rowsIn(finished.tag());
-var times = context.node.statements;
-        if (times.add(key, statement.text(), shape, micros, millis, rows)
-                && plan != null) {
+        var times = context.node.statements;
+        if (times.add(key, statement.text(), shape, micros, millis, rows) && plan != null) {
             times.setPlanText(key, shape, textOf(plan), millis);
         }
     }
