@@ -46,6 +46,8 @@ class StoredNewerFormsTest {
                         "create view b as select now() at local",
                         "create policy own on t using (system_user is null)",
                         "create domain d as uuid default uuidv4()",
+                        "create view h as select 1::bytea",
+                        "create view i as select '{1}'::int[]::bytea[]",
                         "create function f(u uuid = uuidv7()) returns int return 1",
                         "create function g() returns uuid return uuidv7()",
                         BODY.formatted("delete from t returning old.k"),

@@ -65,9 +65,9 @@ final class Selects {
         if (types.isEmpty() && alias.matches("a\\d+\\.\\w+") && dice.percent(15)) {
             var name = alias.substring(0, alias.indexOf('.'));
             var wholeRow = Grammar.pick(dice, "whole row").replace("‹›", name);
-            // An outer join makes the whole row of a join's alias NULL in PostgreSQL 18, and a row
-            // of nulls in 15. Mainstay follows 15, and the run against 15 checks that.
-            if (!dice.hasNewerForms() || !source.sql().contains("using (o0)) " + name)) {
+            // An outer join makes the whole row of a join's alias NULL. PostgreSQL 15 gives a row
+            // of nulls, so only 18 judges it.
+            if (dice.hasNewerForms() || !source.sql().contains("using (o0)) " + name)) {
                 outputs.add(new Column(wholeRow, SqlType.TEXT));
             }
         }

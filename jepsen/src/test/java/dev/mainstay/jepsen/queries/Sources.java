@@ -99,7 +99,9 @@ final class Sources {
         var names = alias + (types.size() == 1 ? "(o0)" : "(o0, o1)");
         int count = combinations > MAX_COMBINATIONS ? 1 : dice.between(1, 3);
         combinations *= count;
-        if (types.stream().noneMatch(SqlType::isArray) && dice.percent(30)) {
+        // In FROM, unnest makes a column of each field of a composite element.
+        if (types.stream().noneMatch(type -> type.isArray() || type == SqlType.PAIR)
+                && dice.percent(30)) {
             var arrays =
                     types.stream()
                             .map(type ->

@@ -66,7 +66,10 @@ final class JsonOperands {
                     .at(format.location() + 1);
         }
         return call(
-                format, options.with(Flag.IMMUTABLE), new Result(Oids.JSON, -1), List.of(value));
+                format,
+                options.with(Flag.IMMUTABLE, !isBytes(value.type())),
+                new Result(Oids.JSON, -1),
+                List.of(value));
     }
 
     /// Analyzes the document that a path searches.
@@ -105,7 +108,12 @@ final class JsonOperands {
 
     /// Returns true for the types that can hold the text of a JSON value: strings and bytea.
     boolean isEncoded(int type) {
-        return isString(type) || types.base(type) == Oids.BYTEA;
+        return isString(type) || isBytes(type);
+    }
+
+    /// Returns true for bytea. PostgreSQL's conversions between bytes and text are only stable.
+    boolean isBytes(int type) {
+        return types.base(type) == Oids.BYTEA;
     }
 
     /// Returns the type after RETURNING, or `otherwise` without that clause.

@@ -19,6 +19,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,16 @@ final class JsonQueryAnalyzer {
 
     /// The methods whose results, or whose comparisons, may depend on the time zone.
     private static final Pattern TIME_METHODS = Pattern.compile("\\.(date|time)\\w*\\(");
+
+    private static final Set<Integer> SCALARS =
+            Set.of(
+                    Oids.BOOL,
+                    Oids.INT2,
+                    Oids.INT4,
+                    Oids.INT8,
+                    Oids.NUMERIC,
+                    Oids.FLOAT4,
+                    Oids.FLOAT8);
 
     private static final Expr NO_DEFAULT = new Expr.Const(Oids.BOOL, -1, null, 0);
 
@@ -71,12 +82,15 @@ final class JsonQueryAnalyzer {
         boolean isImmutable =
                 path instanceof Expr.Const known
                         && !hasTimeMethod(known)
-                        && passing.stream()
-                                .noneMatch(value ->
-                                        operands.types.category(value.type())
-                                                == TypeCategory.DATE_TIME);
+                        && passing.stream().allMatch(value -> isPassedAsItIs(value.type()));
         return call(
                 options.with(Flag.IMMUTABLE, isImmutable), result.type(), document, path, passing);
+    }
+
+    /// Returns whether a variable's value is independent of settings. PostgreSQL converts all other
+    /// types but dates and times by the stable function `to_jsonb`, even a domain over a number.
+    private boolean isPassedAsItIs(int type) {
+        return SCALARS.contains(type) || operands.isString(type) || operands.isJson(type);
     }
 
     private static boolean hasTimeMethod(Expr.Const path) {

@@ -98,16 +98,22 @@ final class SqlJsonAnalyzer {
     }
 
     private Expr call(Result result, List<Expr> arguments) {
-        boolean isImmutable = arguments.stream().allMatch(value -> hasFixedJson(value.type()));
+        boolean readsText = written.form().readsJsonText();
+        boolean isImmutable =
+                !operands.isBytes(result.type())
+                        && arguments.stream()
+                                .map(Expr::type)
+                                .allMatch(type ->
+                                        readsText ? !operands.isBytes(type) : hasFixedJson(type));
         return JsonOperands.call(
                 written, options.with(Flag.IMMUTABLE, isImmutable), result, arguments);
     }
 
-    /// Returns true if the JSON of a type's values depends on no setting.
+    /// Returns true if the JSON of a type's values depends on no setting. As in PostgreSQL, no
+    /// array or row counts.
     private boolean hasFixedJson(int type) {
-        int element = operands.types.baseElement(type);
-        var base = operands.types.type(operands.types.base(element == 0 ? type : element));
-        return BuiltInProcedures.isTextFixed(base, "out");
+        var base = operands.types.type(operands.types.base(type));
+        return !base.isArray() && BuiltInProcedures.isTextFixed(base, "out");
     }
 
     private List<Expr> arguments() {

@@ -21,6 +21,13 @@ public final class CastCatalog {
     }
 
     public static @Nullable Cast of(CatalogView catalog, int source, int target) {
+        var cast = withoutNewer(catalog, source, target);
+        var newer = cast == null ? NewerCast.find(source, target) : null;
+        return newer == null ? cast : newer.definition();
+    }
+
+    /// Returns a cast of PostgreSQL 15, of an extension or of a user. DDL knows only these.
+    public static @Nullable Cast withoutNewer(CatalogView catalog, int source, int target) {
         var builtIn = BuiltInCasts.of(source, target);
         // Overload resolution asks for many casts that do not exist.
         if (builtIn != null

@@ -9,9 +9,9 @@
 /// Casts to and from the reg* types need no function: their codecs convert names through
 /// `Formats.names()`, which [Env#formats] must supply.
 ///
-/// - Catalog data: [BuiltInProcedures], [BuiltInOperators], [BuiltInCasts], [DefaultOrders],
-///   [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog], [CastCatalog],
-///   [PolymorphicTypes].
+/// - Catalog data: [BuiltInProcedures], [BuiltInOperators], [BuiltInCasts], [NewerCast],
+///   [DefaultOrders], [Extensions], [Procedure], [ProcedureCatalog], [OperatorCatalog],
+///   [CastCatalog], [PolymorphicTypes].
 /// - Calling convention: [Fn], [Aggregate], [CallSite], [RowColumn], [Env], [StrictArguments],
 ///   [RoutineCalls], [TriggerCalls].
 /// - Collations: [CollatedOperators], [CollatedFunctions].

@@ -91,6 +91,11 @@ public enum SqlJsonForm {
         return functionName.toUpperCase(Locale.ROOT);
     }
 
+    /// Returns true if the form's value is the text of a JSON value.
+    public boolean readsJsonText() {
+        return this == IS_JSON || this == PARSE || this == SERIALIZE;
+    }
+
     /// Returns true if the call has defaults, which are evaluated only when they are needed.
     public boolean hasDefaults() {
         return this == EXISTS || this == VALUE || this == QUERY || this == TABLE_COLUMN;

@@ -59,7 +59,7 @@ final class JoinTreeBuilder {
             case Query.FromItem.Join join -> {
                 var tree = join(join, scope, isNullable);
                 if (join.entry() != 0) {
-                    level.setTree(join.entry() + scope.offset, tree);
+                    level.setJoin(join.entry() + scope.offset, tree, isNullable);
                 }
                 yield tree;
             }

@@ -37,6 +37,9 @@ final class QueryLevel {
     /// The join tree of each join and merged subquery, by entry.
     private final Map<Integer, JoinTree> trees = new HashMap<>();
 
+    /// The trees of the joins whose whole row an outer join can null, by entry.
+    private final Map<Integer, JoinTree> nullableJoins = new HashMap<>();
+
     private final Map<Integer, Merged> merged = new HashMap<>();
     private final List<Placeholder> placeholders = new ArrayList<>();
 
@@ -84,8 +87,9 @@ final class QueryLevel {
 
     private record Merged(NameScope scope, JoinTree tree, boolean isNullable) {}
 
-    /// A computed column of a merged subquery that an outer join can null; PostgreSQL's
-    /// `PlaceHolderVar`. It is computed as soon as all of the subquery's `tables` are joined.
+    /// A computed column of a merged subquery, or the whole row of a join, that an outer join can
+    /// null; PostgreSQL's `PlaceHolderVar`. It is computed as soon as all of the subquery's
+    /// `tables` are joined.
     record Placeholder(int entry, Expr expression, long tables) {
 
         Expr.Var column() {
@@ -167,10 +171,14 @@ final class QueryLevel {
         var member = member(column.entry());
         var expressions = ((RangeEntry.Join) member.entry()).expressions();
         var preprocessor = new ExpressionPreprocessor(this, member.scope());
-        return column.attribute() > 0
-                ? preprocessor.apply(expressions.get(column.attribute() - 1))
-                : new Expr.Row(
+        if (column.attribute() > 0) {
+            return preprocessor.apply(expressions.get(column.attribute() - 1));
+        }
+        var row =
+                new Expr.Row(
                         column.type(), preprocessor.all(expressions), member.entry().columns(), 0);
+        var tree = nullableJoins.get(column.entry());
+        return tree == null ? row : nullable(row, tree);
     }
 
     private Expr merged(Expr.Var column) {
@@ -239,8 +247,11 @@ final class QueryLevel {
         return placeholders;
     }
 
-    void setTree(int entry, JoinTree tree) {
+    void setJoin(int entry, JoinTree tree, boolean isNullable) {
         trees.put(entry, tree);
+        if (isNullable) {
+            nullableJoins.put(entry, tree);
+        }
     }
 
     void setMerged(int entry, NameScope scope, JoinTree tree, boolean isNullable) {

@@ -23,6 +23,7 @@ import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.function.NewerCast;
 import dev.mainstay.sql.kind.DependencyType;
 import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
@@ -129,7 +130,9 @@ public final class ObjectDependencies {
     }
 
     private void add(ObjectAddress dependent, ObjectAddress on, DependencyType type) {
-        edges.add(new Edge(dependent, on, type));
+        if (!NewerCast.isAt(on)) {
+            edges.add(new Edge(dependent, on, type));
+        }
     }
 
     private void inNamespace(ObjectAddress dependent, int namespace) {

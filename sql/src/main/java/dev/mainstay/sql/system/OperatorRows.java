@@ -3,11 +3,16 @@ package dev.mainstay.sql.system;
 import dev.mainstay.sql.catalog.AggregateDefinition.Implementation;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
+import dev.mainstay.sql.function.NewerCast;
 import dev.mainstay.sql.function.OperatorCatalog;
+import dev.mainstay.sql.kind.CastContext;
+import dev.mainstay.sql.kind.CastMethod;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The rows of `pg_aggregate`, `pg_operator` and `pg_cast` for user-defined objects.
+/// The rows of `pg_aggregate`, `pg_operator` and `pg_cast` for user-defined objects and newer
+/// casts.
 final class OperatorRows {
 
     private static final Implementation NONE = new Implementation(0, 0, 0, false, 'r', 0, 0, null);
@@ -96,7 +101,22 @@ final class OperatorRows {
     }
 
     private static void casts(SystemScan request) {
-        for (var cast : UserCast.all(request.catalog())) {
+        var catalog = request.catalog();
+        for (var cast : catalog.hasShape18() ? NewerCast.ALL : List.<NewerCast>of()) {
+            if (UserCast.find(catalog, cast.source(), cast.target()) == null
+                    && request.wants(1, cast.oid())
+                    && request.wants(2, cast.source())) {
+                request.add(
+                        new SystemRowBuilder(6)
+                                .oid(cast.oid())
+                                .oid(cast.source())
+                                .oid(cast.target())
+                                .oid(cast.function())
+                                .letter(CastContext.EXPLICIT.letter())
+                                .letter(CastMethod.FUNCTION.letter()));
+            }
+        }
+        for (var cast : UserCast.all(catalog)) {
             if (request.wants(1, cast.oid()) && request.wants(2, cast.source())) {
                 request.add(
                         new SystemRowBuilder(6)

@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.CastCatalog;
+import dev.mainstay.sql.function.NewerCast;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.kind.RoutineKind;
@@ -57,8 +58,13 @@ public final class CastDdl {
                     ? SqlException.unsupported("a user-defined length cast")
                     : SqlErrors.invalidObject("source data type and target data type are the same");
         }
-        if (CastCatalog.of(ddl.view(), source.oid(), target.oid()) != null) {
+        if (CastCatalog.withoutNewer(ddl.view(), source.oid(), target.oid()) != null) {
             throw SqlErrors.duplicateObject(describe(source, target) + " already exists");
+        }
+        var newer = NewerCast.find(source.oid(), target.oid());
+        if (newer != null && !ddl.view().mentioning(newer.oid()).isEmpty()) {
+            throw SqlErrors.duplicateObject(describe(source, target) + " already exists")
+                    .withDetail("A view, an index or another definition uses the built-in cast.");
         }
         ddl.put(
                 new UserCast(
@@ -160,7 +166,7 @@ public final class CastDdl {
     public UserCast owned(ObjectWithArgs types) {
         var source = type(types, 0);
         var target = type(types, 1);
-        if (CastCatalog.of(ddl.view(), source.oid(), target.oid()) == null) {
+        if (CastCatalog.withoutNewer(ddl.view(), source.oid(), target.oid()) == null) {
             throw SqlErrors.undefinedObject(describe(source, target) + " does not exist");
         }
         checkOwner(source, target);

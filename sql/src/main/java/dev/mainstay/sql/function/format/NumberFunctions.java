@@ -7,7 +7,6 @@ import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.StrictArguments.numeric;
 import static dev.mainstay.sql.function.StrictArguments.text;
 
-import dev.mainstay.sql.error.SqlErrors;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigDecimal;
@@ -41,42 +40,37 @@ final class NumberFunctions {
     private static String integer(long value, String format, RoundingMode mode) {
         var template = NumberTemplate.of(format);
         if (template.isRoman) {
-            return NumberFormatter.roman(
-                    template, CalendarNames.roman(toInt4(BigDecimal.valueOf(value))));
+            return roman(template, (double) value);
         }
         return write(template, BigDecimal.valueOf(value), template.after, mode);
     }
 
-    private static int toInt4(BigDecimal value) {
-        var rounded = value.setScale(0, RoundingMode.HALF_UP);
-        if (rounded.toBigInteger().bitLength() >= Integer.SIZE) {
-            throw SqlErrors.numberOutOfRange("integer out of range");
-        }
-        return rounded.intValue();
+    /// Writes a Roman numeral, or `#` signs for a number that has none.
+    private static String roman(NumberTemplate template, double value) {
+        return NumberFormatter.roman(template, CalendarNames.roman((int) Math.rint(value)));
     }
 
     private static String number(Numeric value, String format) {
         var template = NumberTemplate.of(format);
-        if (template.isRoman && !value.isFinite()) {
-            throw SqlErrors.notSupported(
-                    "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to integer");
+        if (template.isRoman) {
+            return roman(
+                    template,
+                    value.isFinite()
+                            ? value.toBigDecimal().setScale(0, RoundingMode.HALF_UP).doubleValue()
+                            : Double.NaN);
         }
         if (!value.isFinite()) {
             boolean isNegative = value.signum() < 0 && !value.isNaN();
             return special(
                     template, value.isNaN() ? "NaN" : "Infinity", isNegative, template.after);
         }
-        var exact = value.toBigDecimal();
-        if (template.isRoman) {
-            return NumberFormatter.roman(template, CalendarNames.roman(toInt4(exact)));
-        }
-        return write(template, exact, template.after, RoundingMode.HALF_UP);
+        return write(template, value.toBigDecimal(), template.after, RoundingMode.HALF_UP);
     }
 
     private static String real(double value, String format, int significant) {
         var template = NumberTemplate.of(format);
         if (template.isRoman) {
-            return NumberFormatter.roman(template, CalendarNames.roman((int) Math.rint(value)));
+            return roman(template, value);
         }
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             var name = Double.isNaN(value) ? "NaN" : "Infinity";

@@ -120,7 +120,12 @@ final class JsonAggregates {
         private final boolean isStrict;
         private final ObjectKeyCheck unique;
 
+        /// Whether PostgreSQL 15 lacks the aggregate. Later versions have another error for a null
+        /// key.
+        private final boolean isNewer;
+
         TextObject(CallSite call, boolean isStrict, boolean isUnique) {
+            isNewer = isStrict || isUnique;
             this.isStrict = isStrict;
             unique = new ObjectKeyCheck(isUnique, true);
             this.call = call;
@@ -131,7 +136,9 @@ final class JsonAggregates {
         public void add(@Nullable Object[] arguments) {
             var key = arguments[0];
             if (key == null) {
-                throw noName();
+                throw isNewer
+                        ? SqlErrors.nullNotAllowed("null value not allowed for object key")
+                        : noName();
             }
             var out = writer.out();
             out.append(out.isEmpty() ? "{ " : "");
@@ -220,8 +227,12 @@ final class JsonAggregates {
             if (arguments[1] == null && isStrict) {
                 return;
             }
-            keys.add(name);
             var value = ToJson.of(arguments[1], call.argumentType(1), call);
+            // For jsonb, PostgreSQL also leaves out a JSON null.
+            if (value instanceof Json.Null && isStrict) {
+                return;
+            }
+            keys.add(name);
             bytes += VALUE_BYTES + keys.getLast().length() + sizeOf(value);
             ValueLimit.check(bytes);
             values.add(value);

@@ -171,14 +171,23 @@ final class SqlJsonConstructors {
         var writer = new ToJsonText(call);
         var out = writer.out().append('{');
         for (int i = 1; i < arguments.length; i += 2) {
+            boolean isAbsent = options.has(Flag.ABSENT_ON_NULL) && arguments[i + 1] == null;
+            // Only jsonb refuses a null key whose pair is left out.
+            if (isAbsent && !options.has(Flag.UNIQUE_KEYS) && !(isJsonb && arguments[i] == null)) {
+                continue;
+            }
             var key = key(call, arguments[i], i, isJsonb);
             unique.add(key);
-            if (arguments[i + 1] == null && options.has(Flag.ABSENT_ON_NULL)) {
+            if (isAbsent) {
                 continue;
             }
             if (isJsonb) {
-                keys.add(key);
-                values.add(ToJson.of(arguments[i + 1], call.argumentType(i + 1), call));
+                var value = ToJson.of(arguments[i + 1], call.argumentType(i + 1), call);
+                // For jsonb, PostgreSQL also leaves out a JSON null.
+                if (!(value instanceof Json.Null && options.has(Flag.ABSENT_ON_NULL))) {
+                    keys.add(key);
+                    values.add(value);
+                }
             } else {
                 JsonWriter.quote(out.append(out.length() > 1 ? ", " : ""), key);
                 out.append(" : ");

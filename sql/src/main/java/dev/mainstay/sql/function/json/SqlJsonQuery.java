@@ -60,11 +60,12 @@ final class SqlJsonQuery {
     static PathSearch search(CallSite call, @Nullable Object[] arguments, int from) {
         var search = new PathSearch(call);
         for (int i = from; i < arguments.length; i += 2) {
-            var type = call.baseType(call.argumentType(i + 1));
+            // A domain over a date or time passes its JSON, which is a string.
+            var type = call.argumentType(i + 1);
             var value = arguments[i + 1];
             search.pass(
                     (String) Objects.requireNonNull(arguments[i]),
-                    ToJson.of(value, type, call),
+                    ToJson.of(value, call.baseType(type), call),
                     type.oid(),
                     value);
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function.text;
 
 import static dev.mainstay.sql.function.StrictArguments.bytes;
+import static dev.mainstay.sql.function.StrictArguments.int2;
 import static dev.mainstay.sql.function.StrictArguments.int4;
 import static dev.mainstay.sql.function.StrictArguments.int8;
 
@@ -14,7 +15,7 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
-/// Functions of bytea: lengths, substrings and access to single bits.
+/// Functions of bytea: lengths, substrings, access to single bits, and casts of integers.
 public final class ByteFunctions {
 
     private ByteFunctions() {}
@@ -46,6 +47,36 @@ public final class ByteFunctions {
                 .two("byteapos", (_, a, b) -> position(bytes(a).bytes(), bytes(b).bytes()));
         registerParts(builtins);
         registerBits(builtins);
+        registerCasts(builtins);
+    }
+
+    private static void registerCasts(Builtins builtins) {
+        builtins.one("int2_bytea", (_, a) -> bigEndian(int2(a), Short.BYTES))
+                .one("int4_bytea", (_, a) -> bigEndian(int4(a), Integer.BYTES))
+                .one("int8_bytea", (_, a) -> bigEndian(int8(a), Long.BYTES))
+                .one("bytea_int2", (_, a) -> (short) integer(bytes(a), Short.BYTES, "smallint"))
+                .one("bytea_int4", (_, a) -> (int) integer(bytes(a), Integer.BYTES, "integer"))
+                .one("bytea_int8", (_, a) -> integer(bytes(a), Long.BYTES, "bigint"));
+    }
+
+    private static Bytes bigEndian(long value, int width) {
+        var bytes = new byte[width];
+        for (int i = 0; i < width; i++) {
+            bytes[width - 1 - i] = (byte) (value >> (Byte.SIZE * i));
+        }
+        return Bytes.wrap(bytes);
+    }
+
+    /// Reads big-endian bytes. Missing bytes at the front are zeros, whatever the sign.
+    private static long integer(Bytes value, int width, String type) {
+        if (value.length() > width) {
+            throw SqlErrors.numberOutOfRange(type + " out of range");
+        }
+        long number = 0;
+        for (byte b : value.bytes()) {
+            number = (number << Byte.SIZE) | (b & 0xFF);
+        }
+        return number;
     }
 
     static long bitCount(byte[] bytes) {
