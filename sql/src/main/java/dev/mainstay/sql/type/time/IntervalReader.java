@@ -14,7 +14,11 @@ import java.util.regex.Pattern;
 /// notation without them. It reads from right to left, because a unit follows its number.
 final class IntervalReader {
 
-    private static final Pattern INFINITY = Pattern.compile("(?i)[\\s@]*+([-+]?)\\s*+infinity\\s*");
+    /// White space, and the punctuation that begins no field.
+    private static final String IGNORED = "[\\s\\p{Punct}&&[^-+.]]*+";
+
+    private static final Pattern INFINITY =
+            Pattern.compile("(?i)" + IGNORED + "([-+]?)\\s*+infinity(?!/)" + IGNORED);
 
     private final DateTimeTokens fields;
     private final int range;
