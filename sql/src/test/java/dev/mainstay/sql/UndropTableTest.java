@@ -525,7 +525,7 @@ class UndropTableTest {
         assertThat(undrop("'t'")).isEqualTo("CALL");
         assertThat(db.run(both)).isEqualTo(before);
         assertThat(db.ask("insert into part values (1)")).startsWith("! 428C9");
-        assertThat(db.run("show ha.ddl_rules")).isEqualTo("auto");
+        assertThat(db.run("select current_setting('ha.ddl_rules')")).isEqualTo("auto");
     }
 
     @Test
