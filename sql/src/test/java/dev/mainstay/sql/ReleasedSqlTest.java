@@ -7,6 +7,8 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements and values that release 0.3 has accepted, and that keep their meaning although
 /// PostgreSQL 18 refuses them or reads them otherwise.
@@ -89,6 +91,98 @@ class ReleasedSqlTest {
         assertThat(warnings("analyze (full) t"))
                 .containsExactly("unrecognized ANALYZE option \"full\"");
         assertThat(warnings("vacuum (parallel 2, truncate false, skip_locked 1) t")).isEmpty();
+    }
+
+    @Test
+    void reindexClusterAndColumnSettings_warnAboutWhatPostgresRefuses() {
+        assertThat(warnings("create table t (a int compression pglz, b text compression zip)"))
+                .containsExactly(
+                        "column data type integer does not support compression",
+                        "invalid compression method \"zip\"");
+        run("create index hashed on t using hash (a)");
+        assertThat(
+                        warnings(
+                                "reindex (fast, tablespace far) table t; cluster t; cluster t using"
+                                        + " hashed"))
+                .containsExactly(
+                        "unrecognized REINDEX option \"fast\"",
+                        "tablespace \"far\" does not exist",
+                        "there is no previously clustered index for table \"t\"",
+                        "cannot cluster on index \"hashed\" because access method does not support"
+                                + " clustering");
+    }
+
+    @Test
+    void theSettingsOfModules_warnAndStay_ifTheRoleOrTheValueIsWrong() {
+        run("create role ann; grant create on schema public to ann; set role ann");
+        var denied = "permission denied to set parameter \"auto_explain.log_min_duration\"";
+        for (var start :
+                List.of(
+                        "",
+                        "alter role ann",
+                        "create function f() returns int language sql as 'select 1'")) {
+            assertThat(warnings(start + " set auto_explain.log_min_duration = 0"))
+                    .containsExactly(denied);
+        }
+        assertThat(warnings("alter role ann set plpgsql.check_asserts = maybe")).hasSize(1);
+        assertThat(run("show auto_explain.log_min_duration")).containsExactly("-1");
+        assertThat(
+                        run(
+                                "select proconfig, (select count(*) from pg_db_role_setting) from"
+                                        + " pg_proc where proname = 'f'"))
+                .containsExactly("|0");
+    }
+
+    @Test
+    void aConstraintTrigger_mayHaveTheNameOfAConstraint() {
+        run(
+                """
+                create table t (a int constraint same check (a > 0));
+                create function f() returns trigger language plpgsql as 'begin return null; end';
+                create constraint trigger same after insert on t for each row execute function f();
+                alter table t drop constraint same; alter table t add constraint same unique (a)
+                """);
+        assertThat(run("select contype from pg_trigger join pg_constraint on conname = tgname"))
+                .containsExactly("u");
+    }
+
+    /// The cursor reads an index of a materialized view, which is older than its transaction or
+    /// not.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "drop index by_g",
+                "reindex index by_g",
+                "cluster m using by_g",
+                "refresh materialized view m"
+            })
+    void anOpenCursor_keepsItsRows_whenItsIndexOrViewIsReplaced(String statement) {
+        for (var start :
+                List.of(
+                        "commit; begin",
+                        "commit; begin isolation level repeatable read",
+                        "select")) {
+            run(
+                    """
+                    begin; create table t as select generate_series(1, 300) g;
+                    create materialized view m as select g, repeat('x', g) as wide from t;
+                    create index by_g on m ((g + 0)); set enable_seqscan = off
+                    """);
+            run(start);
+            var query =
+                    " cursor with hold for select g, length(wide) from m where g + 0 > 0 order by g"
+                            + " + 0";
+            run("declare begun" + query + "; declare fresh" + query + "; declare held" + query);
+            run(
+                    "fetch begun; update t set g = -g; "
+                            + statement
+                            + "; move 298 begun; move 299 fresh");
+            assertThat(run("fetch all begun")).containsExactly("300|300");
+            assertThat(run("fetch all fresh")).containsExactly("300|300");
+            run("commit");
+            assertThat(run("fetch all held")).hasSize(300).endsWith("300|300");
+            run("close all; drop table t cascade");
+        }
     }
 
     @Test

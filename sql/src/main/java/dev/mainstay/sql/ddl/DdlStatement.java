@@ -427,16 +427,6 @@ public final class DdlStatement {
         checkUnused(table, command, false);
     }
 
-    /// Throws 55006 if an open query of this session scans the index.
-    public void checkNotScanned(Index index, String command) {
-        if (backend().hasCursorOn(index.oid())) {
-            throw new SqlException(
-                    SqlState.OBJECT_IN_USE,
-                    "cannot %s \"%s\" because it is being used by active queries in this session"
-                            .formatted(command, index.name()));
-        }
-    }
-
     private void checkUnused(Relation table, String command, boolean isRead) {
         var transaction = context.transaction();
         boolean isActive = isRead || transaction.tables().isBeingWritten(table.oid());

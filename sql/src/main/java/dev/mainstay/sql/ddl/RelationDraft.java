@@ -210,8 +210,10 @@ public final class RelationDraft {
                 .toList();
     }
 
+    /// Throws 42710 if a constraint has the name. A constraint trigger may have it too, unlike in
+    /// PostgreSQL, because release 0.3 has allowed that and its dumps must restore.
     public void checkNewConstraintName(String given) {
-        if (constraintNames().contains(given)) {
+        if (constraints.stream().anyMatch(other -> other.name().equals(given))) {
             throw ObjectErrors.constraintExists(given, name);
         }
     }

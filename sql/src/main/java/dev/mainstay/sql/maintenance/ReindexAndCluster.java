@@ -36,7 +36,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes REINDEX and CLUSTER: finds the tables, and checks that the user may maintain them. As
 /// in PostgreSQL, a statement that may concern several tables gives each a transaction of its own.
+///
+/// Release 0.3 has accepted more than PostgreSQL does. So such a statement also runs within a
+/// transaction block, and an option or an index that PostgreSQL refuses gives a warning.
 public final class ReindexAndCluster {
+
+    private static final Phases IN_PLACE = Runnable::run;
 
     private final Env env;
     private final CatalogView catalog;
@@ -102,14 +107,12 @@ public final class ReindexAndCluster {
                         ? null
                         : check(relation, statement.kind() == ReindexObjectType.INDEX);
         boolean isSingle = named != null && !named.isPartitioned();
-        if (!isSingle) {
-            env.session().backend().checkOutsideBlock("REINDEX " + statement.kind());
-        }
+        var each = isSingle ? IN_PLACE : ownTransactions(phases);
         boolean isConcurrent = statement.isConcurrent();
         if (isConcurrent
                 && (statement.kind() == ReindexObjectType.SYSTEM
                         || (named != null && isBuiltIn(named)))) {
-            throw SqlErrors.notSupported("cannot reindex system catalogs concurrently");
+            warn(SqlErrors.notSupported("cannot reindex system catalogs concurrently"));
         }
         if (isSingle && named != null && named.indexes().isEmpty() && !isBuiltIn(named)) {
             var what = isConcurrent ? "that can be reindexed concurrently" : "to reindex";
@@ -122,10 +125,8 @@ public final class ReindexAndCluster {
                 continue;
             } else if (isConcurrent && transaction.store().allows(Feature.CONCURRENT_INDEXES)) {
                 new ConcurrentIndexes(phases, ddl).reindex(table.oid(), index);
-            } else if (isSingle) {
-                DdlExecutor.reindex(table.oid(), index, ddl.get());
             } else {
-                phases.run(() -> DdlExecutor.reindex(table.oid(), index, ddl.get()));
+                each.run(() -> DdlExecutor.reindex(table.oid(), index, ddl.get()));
             }
             for (var done : table.indexes()) {
                 if (statement.isOn("verbose") && (index == null || index.equals(done.name()))) {
@@ -143,16 +144,24 @@ public final class ReindexAndCluster {
         return CatalogKeys.isBuiltIn(table.oid());
     }
 
-    private static void checkOptions(String command, List<DefElem> options, List<String> known) {
+    private Phases ownTransactions(Phases phases) {
+        return env.session().backend().isOutsideBlock() ? phases : IN_PLACE;
+    }
+
+    private void warn(SqlException refusal) {
+        env.sendNotice(new Notice(Notice.Severity.WARNING, refusal));
+    }
+
+    private void checkOptions(String command, List<DefElem> options, List<String> known) {
         for (var option : options) {
             if (!known.contains(option.defname())) {
-                throw SqlErrors.syntax(
+                warn(
+                        SqlErrors.syntax(
                                 "unrecognized %s option \"%s\""
-                                        .formatted(command, option.defname()))
-                        .at(option.location() + 1);
-            }
-            if (option.defname().equals("tablespace") && !"pg_default".equals(option.text())) {
-                throw ObjectErrors.noTablespace(String.valueOf(option.text()));
+                                        .formatted(command, option.defname())));
+            } else if (option.defname().equals("tablespace")
+                    && !"pg_default".equals(option.text())) {
+                warn(ObjectErrors.noTablespace(String.valueOf(option.text())));
             }
         }
     }
@@ -206,23 +215,26 @@ public final class ReindexAndCluster {
         checkOptions("CLUSTER", statement.params(), List.of("verbose"));
         var name = statement.relation();
         if (name == null) {
-            env.session().backend().checkOutsideBlock("CLUSTER");
+            var each = ownTransactions(phases);
             for (var table : indexed(0)) {
                 var index = table.index(table.flags().clusteredIndex());
                 if (index != null && mayMaintain(table)) {
-                    phases.run(() -> DdlExecutor.compact(table.oid(), index.name(), ddl.get()));
+                    each.run(() -> DdlExecutor.compact(table.oid(), index.name(), ddl.get()));
                 }
             }
             return;
         }
         var table = check(name, false);
         var index = clusterIndex(table, statement.indexname());
+        if (index == null) {
+            return;
+        }
         if (table.isPartitioned()) {
-            env.session().backend().checkOutsideBlock("CLUSTER");
+            var each = ownTransactions(phases);
             for (var leaf : InheritanceTree.leaves(catalog, table)) {
                 var part = leaf.index(InheritanceTree.ownPart(catalog, leaf, index.oid()));
                 if (part != null && mayMaintain(leaf)) {
-                    phases.run(() -> DdlExecutor.compact(leaf.oid(), part.name(), ddl.get()));
+                    each.run(() -> DdlExecutor.compact(leaf.oid(), part.name(), ddl.get()));
                 }
             }
         } else if (!isBuiltIn(table)) {
@@ -230,8 +242,10 @@ public final class ReindexAndCluster {
         }
     }
 
+    /// Returns the index to cluster on, or warns and returns null if there is no suitable one.
+    ///
     /// @param name null for the index that the last CLUSTER has marked
-    private Index clusterIndex(Relation table, @Nullable String name) {
+    private @Nullable Index clusterIndex(Relation table, @Nullable String name) {
         for (var index : table.indexes()) {
             if (name == null
                     ? index.oid() == table.flags().clusteredIndex()
@@ -243,22 +257,27 @@ public final class ReindexAndCluster {
                                         ? "partial index \"%s\""
                                         : index.isValid() ? null : "invalid index \"%s\"";
                 if (refusal != null) {
-                    throw SqlErrors.notSupported(
-                            "cannot cluster on " + refusal.formatted(index.name()));
+                    warn(
+                            SqlErrors.notSupported(
+                                    "cannot cluster on " + refusal.formatted(index.name())));
+                    return null;
                 }
                 return index;
             }
         }
-        if (name != null && catalog.tableOfIndex(table.namespace(), name) != null) {
+        if (name == null) {
+            warn(
+                    SqlErrors.undefinedObject(
+                            "there is no previously clustered index for table \"%s\""
+                                    .formatted(table.name())));
+            return null;
+        }
+        if (catalog.tableOfIndex(table.namespace(), name) != null) {
             throw SqlErrors.wrongObjectType(
                     "\"%s\" is not an index for table \"%s\"".formatted(name, table.name()));
         }
         throw SqlErrors.undefinedObject(
-                name == null
-                        ? "there is no previously clustered index for table \"%s\""
-                                .formatted(table.name())
-                        : "index \"%s\" for table \"%s\" does not exist"
-                                .formatted(name, table.name()));
+                "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
     }
 
     /// Resolves a table, or the table of an index, and checks that the user may maintain it.

@@ -36,6 +36,9 @@ public interface Backend {
     /// an in-process session.
     @Nullable Address address(boolean isServer);
 
+    /// Whether the running statement is a transaction of its own.
+    boolean isOutsideBlock();
+
     /// Throws 25001 inside a transaction block or a function.
     void checkOutsideBlock(String statement);
 

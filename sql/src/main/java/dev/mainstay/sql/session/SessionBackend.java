@@ -69,6 +69,11 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
+    public boolean isOutsideBlock() {
+        return context.isAlone();
+    }
+
+    @Override
     public void checkOutsideBlock(String statement) {
         context.checkAlone(statement);
     }

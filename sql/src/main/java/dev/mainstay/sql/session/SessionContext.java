@@ -505,6 +505,10 @@ public final class SessionContext {
         }
     }
 
+    boolean isAlone() {
+        return !block.isOpen() && !isInImplicitBlock && !isInside();
+    }
+
     /// Throws 25001 unless the statement is a transaction of its own.
     public void checkAlone(String tag) {
         if (block.isOpen() || (isInImplicitBlock && !isInside())) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.setting;
 
 import dev.mainstay.sql.error.ObjectErrors;
 import dev.mainstay.sql.error.SqlErrors;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.kind.DdlRules;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
@@ -197,6 +198,14 @@ public final class SessionSettings {
             put(key, value == null ? defaults.getOrDefault(key, "") : value, isLocal);
             return;
         }
+        try {
+            set(setting, name, value, isLocal);
+        } catch (SqlException e) {
+            SettingRules.warnOrThrow(name, e, session::warn);
+        }
+    }
+
+    private void set(Setting setting, String name, @Nullable String value, boolean isLocal) {
         checkContext(setting, name);
         if (value == null) {
             reset(setting, isLocal);
@@ -207,7 +216,7 @@ public final class SessionSettings {
         var checked = SettingEffects.supportedValue(setting.name(), valid, session::warn);
         var kept = session.accept(setting, checked, isLocal);
         if (kept != null) {
-            put(key, kept, isLocal);
+            put(SettingList.key(name), kept, isLocal);
         }
     }
 
@@ -293,12 +302,16 @@ public final class SessionSettings {
     /// Sets a session default that the client asked for, after checking that the user may set it.
     public void setDefault(String name, String value) {
         var setting = SettingList.find(name);
-        if (setting != null && setting.context() == Setting.Context.SUPERUSER_BACKEND) {
-            SettingRules.checkSuperuser(name, session.isSuperuser());
-        } else if (setting != null) {
-            checkContext(setting, name);
+        try {
+            if (setting != null && setting.context() == Setting.Context.SUPERUSER_BACKEND) {
+                SettingRules.checkSuperuser(name, session.isSuperuser());
+            } else if (setting != null) {
+                checkContext(setting, name);
+            }
+            setDefaultUnchecked(name, value);
+        } catch (SqlException e) {
+            SettingRules.warnOrThrow(name, e, session::warn);
         }
-        setDefaultUnchecked(name, value);
     }
 
     /// Sets a session default without a permission check, for values that an authorized user stored

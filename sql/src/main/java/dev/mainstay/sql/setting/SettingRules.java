@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The rules for settings that need no session: which names and values are valid, and who may set
 /// them. DDL uses them for the settings of roles and functions.
@@ -102,6 +103,20 @@ public final class SettingRules {
         if (setting != null) {
             checkContext(setting, name, isSuperuser);
         }
+    }
+
+    /// Turns the refusal of a module's setting into a warning, and throws any other. The caller
+    /// then leaves the setting as it is. Release 0.3 took these names for custom settings, which
+    /// any user could give any value, as PostgreSQL does until the module is loaded.
+    public static void warnOrThrow(
+            @Nullable String name, SqlException refusal, Consumer<String> warn) {
+        var setting = name == null ? null : SettingList.find(name);
+        if (setting == null
+                || !(setting.name().startsWith("plpgsql.")
+                        || setting.name().startsWith("auto_explain."))) {
+            throw refusal;
+        }
+        warn.accept(String.valueOf(refusal.getMessage()));
     }
 
     static void checkContext(Setting setting, String name, boolean isSuperuser) {

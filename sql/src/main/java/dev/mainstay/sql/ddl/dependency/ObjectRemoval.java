@@ -153,10 +153,6 @@ public final class ObjectRemoval {
             }
         }
         tables.values().forEach(table -> ddl.checkUnused(table, command(table, gone)));
-        tables.values().stream()
-                .flatMap(table -> table.indexes().stream())
-                .filter(index -> gone.contains(ObjectDependencies.relation(index.oid(), 0)))
-                .forEach(index -> ddl.checkNotScanned(index, DdlStatement.DROP_INDEX));
         targets.stream()
                 .filter(target -> target.catalog() == BuiltInObjects.CLASS_CONSTRAINT)
                 .forEach(target -> checkReferencedUnused(target.object()));

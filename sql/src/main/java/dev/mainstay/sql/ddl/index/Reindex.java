@@ -52,7 +52,6 @@ public final class Reindex {
             return;
         }
         ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
-        ddl.checkUnused(table, clustered == null ? "VACUUM" : "CLUSTER");
         if (clustered != null && ddl.allows(Feature.TABLE_FLAGS)) {
             var draft = new RelationDraft(table);
             draft.clusterOn(clustered);
@@ -95,9 +94,10 @@ public final class Reindex {
         ddl.identity().runRestricted(table, () -> build(table, indexes));
     }
 
+    /// A running write would miss the new entries. A query that only reads goes on with the old
+    /// ones, which stay until the commit.
     private void checkUnused(Relation table, Index index) {
-        if (ddl.backend().hasCursorOn(index.oid())
-                || ddl.context.transaction().tables().isBeingWritten(table.oid())) {
+        if (ddl.context.transaction().tables().isBeingWritten(table.oid())) {
             throw new SqlException(
                     SqlState.OBJECT_IN_USE,
                     "cannot REINDEX INDEX \"%s\" because it is being used by active queries in this session"

@@ -288,7 +288,14 @@ public final class RoleDdl {
     }
 
     public void set(int database, int role, VariableSetStmt set) {
-        set(database, role, set, String.valueOf(set.name()));
+        try {
+            set(database, role, set, String.valueOf(set.name()));
+        } catch (SqlException e) {
+            if (database == RoleSettings.SYSTEM || e.isOfSessionOrNode()) {
+                throw e;
+            }
+            SettingRules.warnOrThrow(set.name(), e, text -> ddl.warn(e.state(), text));
+        }
     }
 
     /// A restore stays quiet: its settings were not chosen now, and scripts take warnings for

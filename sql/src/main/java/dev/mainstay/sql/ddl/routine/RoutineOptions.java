@@ -108,6 +108,14 @@ final class RoutineOptions {
     }
 
     private void set(VariableSetStmt setting) {
+        try {
+            store(setting);
+        } catch (SqlException e) {
+            SettingRules.warnOrThrow(setting.name(), e, text -> ddl.warn(e.state(), text));
+        }
+    }
+
+    private void store(VariableSetStmt setting) {
         var name = String.valueOf(setting.name());
         if (!ddl.permissions().isSuperuser()) {
             SettingRules.checkSettable(name, false);

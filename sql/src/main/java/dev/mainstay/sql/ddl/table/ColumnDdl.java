@@ -119,33 +119,45 @@ public final class ColumnDdl {
                     case "external" -> "e";
                     case "extended" -> "x";
                     case "main" -> "m";
-                    default ->
-                            throw SqlErrors.invalidParameter(
-                                    "invalid storage type \"" + mode + "\"");
+                    default -> {
+                        ddl.warn(
+                                SqlState.INVALID_PARAMETER_VALUE,
+                                "invalid storage type \"" + mode + "\"");
+                        yield null;
+                    }
                 };
-        if (letter != null && !letter.equals("p")) {
-            requireToastable(ddl, type, "can only have storage PLAIN");
-        }
-        return letter;
+        return letter == null
+                        || letter.equals("p")
+                        || isToastable(ddl, type, "can only have storage PLAIN")
+                ? letter
+                : null;
     }
 
-    /// Checks a compression method, and returns null for the default.
+    /// Checks a compression method, and returns null for the default. Like [#storage], it warns and
+    /// takes the default where PostgreSQL fails, because release 0.3 has accepted any value.
     static @Nullable String compression(DdlStatement ddl, int type, @Nullable String method) {
-        if (method == null || method.equals("default")) {
+        if (method == null
+                || method.equals("default")
+                || !isToastable(ddl, type, "does not support compression")) {
             return null;
         }
-        requireToastable(ddl, type, "does not support compression");
         if (!method.matches("pglz|lz4")) {
-            throw SqlErrors.invalidParameter("invalid compression method \"" + method + "\"");
+            ddl.warn(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "invalid compression method \"" + method + "\"");
+            return null;
         }
         return method;
     }
 
-    static void requireToastable(DdlStatement ddl, int type, String otherwise) {
-        if (TypeStorage.of(type, ddl.view()).storage() == 'p') {
+    /// Returns whether a type has variable length, and warns if not.
+    private static boolean isToastable(DdlStatement ddl, int type, String otherwise) {
+        boolean isPlain = TypeStorage.of(type, ddl.view()).storage() == 'p';
+        if (isPlain) {
             var name = new StoredSqlWriter(ddl).typeName(type);
-            throw SqlErrors.notSupported("column data type " + name + " " + otherwise);
+            ddl.warn(SqlState.FEATURE_NOT_SUPPORTED, "column data type " + name + " " + otherwise);
         }
+        return !isPlain;
     }
 
     /// Gives a column a type, with that type's storage and compression.

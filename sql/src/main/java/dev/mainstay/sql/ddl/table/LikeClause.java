@@ -204,7 +204,7 @@ final class LikeClause {
                 != null) {
             return;
         }
-        if (table.constraintNames().contains(check.name())) {
+        if (table.constraints.stream().anyMatch(other -> other.name().equals(check.name()))) {
             throw SqlErrors.duplicateObject(
                     "check constraint \"" + check.name() + "\" already exists");
         }

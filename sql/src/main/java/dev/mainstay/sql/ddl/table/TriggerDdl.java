@@ -64,9 +64,6 @@ public final class TriggerDdl {
         var function = function(statement.funcname());
         var draft = new RelationDraft(table);
         int oid = allocateOrReplace(draft, statement);
-        if (statement.isConstraint()) {
-            draft.checkNewConstraintName(statement.trigname());
-        }
         draft.triggers.add(
                 new Trigger(
                         oid,

@@ -302,7 +302,7 @@ public final class ViewDdl {
         ddl.lock(
                 view,
                 statement.concurrent() ? TableLockMode.EXCLUSIVE : TableLockMode.ACCESS_EXCLUSIVE);
-        ddl.checkUnused(view, "REFRESH MATERIALIZED VIEW");
+        ddl.checkNotWritten(view, "REFRESH MATERIALIZED VIEW");
         if (statement.concurrent()) {
             refreshConcurrently(view);
             return;
