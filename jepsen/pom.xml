@@ -23,6 +23,7 @@
     <!-- The compiler reads the annotations in the driver's classes. -->
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version><scope>test</scope></dependency>
     <dependency><groupId>com.pgvector</groupId><artifactId>pgvector</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-api</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

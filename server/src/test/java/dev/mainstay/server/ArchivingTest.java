@@ -11,7 +11,7 @@ import dev.mainstay.server.archive.recovery.RecoveryPlan;
 import dev.mainstay.server.archive.recovery.RecoveryProgress;
 import dev.mainstay.server.archive.recovery.RecoveryTarget;
 import dev.mainstay.server.archive.store.ArchiveFiles;
-import dev.mainstay.server.archive.store.S3Server;
+import dev.mainstay.support.S3Server;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.cli.remote.MemberAddresses;
 import dev.mainstay.server.restore.ClusterSeeding;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Saves the nodes' logs with the run, and searches them for messages that should never appear.
-final class Journals {
+public final class Journals {
 
     private static final int LINES_MAX = 5;
     private static final int BEFORE_LAST_WORD = 4;
@@ -35,6 +35,15 @@ final class Journals {
     private static final Pattern OF_CLIENT = Pattern.compile("^\\S+ INFO +(?:sql|slow) ");
 
     private static final Pattern LAST_WORD = Pattern.compile("^\\S+ FATAL ");
+
+    // Matches the error of a stopping node that receives one more request from its leader.
+    static final Pattern STOPPING =
+            Pattern.compile(
+                    "RaftServer\\$Division .* Failed appendEntries.*\n"
+                            + ".*ServerNotReadyException: .*current state is CLOS");
+
+    /// Tolerates no error that a fault of the disk would cause.
+    public static final Journals STRICT = new Journals(List.of(STOPPING), List.of());
 
     private final List<Pattern> allowed;
     private final List<Pattern> allowedLastWords;
@@ -68,7 +77,7 @@ final class Journals {
     }
 
     /// Returns the first few forbidden messages, each prefixed with the node's name.
-    List<String> complaints(String node, Path journal) throws IOException {
+    public List<String> complaints(String node, Path journal) throws IOException {
         var found = new ArrayList<String>();
         // Latin-1 accepts any bytes that a crash may have left.
         try (var lines = Files.newBufferedReader(journal, StandardCharsets.ISO_8859_1)) {

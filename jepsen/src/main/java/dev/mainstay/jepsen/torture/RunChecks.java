@@ -21,19 +21,13 @@ final class RunChecks {
     // Matches the errors that a node logs before it exits on an injected disk fault.
     private static final Pattern BAD_DISK =
             Pattern.compile("No space left on device|Input/output error|StorageFailure");
-    // Matches the error of a stopping node that receives one more request from its leader.
-    private static final Pattern STOPPING =
-            Pattern.compile(
-                    "RaftServer\\$Division .* Failed appendEntries.*\n"
-                            + ".*ServerNotReadyException: .*current state is CLOS");
     private static final Journals OF_BAD_DISKS =
             new Journals(
-                    List.of(BAD_DISK, STOPPING),
+                    List.of(BAD_DISK, Journals.STOPPING),
                     List.of(
                             BAD_DISK,
                             // The node finds this failure by a check, so it logs no cause.
                             Pattern.compile("FATAL cannot write this member's vote to disk")));
-    private static final Journals OF_OTHERS = new Journals(List.of(STOPPING), List.of());
 
     private final Map<String, List<Anomaly>> anomalies = new LinkedHashMap<>();
     private final List<CheckerVerdict> more = new ArrayList<>();
@@ -96,7 +90,7 @@ final class RunChecks {
 
     /// @param hadBadDisk true if a disk fault was injected, so the node may log it and exit
     void journal(String node, boolean hadBadDisk, Path journal) throws IOException {
-        var journals = hadBadDisk ? OF_BAD_DISKS : OF_OTHERS;
+        var journals = hadBadDisk ? OF_BAD_DISKS : Journals.STRICT;
         add("journals", "journal-error", journals.complaints(node, journal));
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// A watchdog process that removes the suite's resources if the suite is killed. It blocks on its
 /// standard input, which the kernel closes when the suite ends.
-final class CleanupProcess {
+public final class CleanupProcess {
 
     private final Process process;
 
@@ -14,7 +14,7 @@ final class CleanupProcess {
         this.process = process;
     }
 
-    static CleanupProcess start() throws IOException {
+    public static CleanupProcess start() throws IOException {
         // A separate session shields the watchdog from the terminal's signals.
         var line =
                 List.of(
@@ -42,7 +42,7 @@ final class CleanupProcess {
     }
 
     /// Tells the watchdog to exit without cleaning up.
-    void dismiss() throws IOException {
+    public void dismiss() throws IOException {
         try (var word = process.getOutputStream()) {
             word.write("done\n".getBytes(StandardCharsets.US_ASCII));
         }

@@ -54,7 +54,7 @@ public final class RunResources implements AutoCloseable {
     }
 
     /// Creates the resource list of a new run.
-    static RunResources of(String run) throws IOException {
+    public static RunResources of(String run) throws IOException {
         return in(folder(), run);
     }
 

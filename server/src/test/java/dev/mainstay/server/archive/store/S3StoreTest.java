@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.server.config.ArchiveAccess;
 import dev.mainstay.server.config.ArchiveAccess.Role;
 import dev.mainstay.server.config.SavedAs;
+import dev.mainstay.support.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

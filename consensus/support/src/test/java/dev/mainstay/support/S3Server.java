@@ -1,9 +1,7 @@
-package dev.mainstay.server.archive.store;
+package dev.mainstay.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.support.Await;
-import dev.mainstay.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// S3Proxy in a process of its own, on a loopback port, with one bucket in a folder. The build
-/// copies its jar to `target/s3proxy`.
+/// copies its jar to `target/s3proxy` of the module `server`.
 public final class S3Server implements AutoCloseable {
     public static final String BUCKET = "bucket";
     public static final String KEY_ID = "test-key-id";
@@ -55,7 +53,7 @@ public final class S3Server implements AutoCloseable {
                                 "-XX:+UseSerialGC",
                                 "-Xmx256m",
                                 "-jar",
-                                "target/s3proxy/s3proxy.jar",
+                                "../server/target/s3proxy/s3proxy.jar",
                                 "--properties",
                                 properties.toString())
                         .redirectErrorStream(true)
@@ -81,6 +79,10 @@ public final class S3Server implements AutoCloseable {
 
     public String endpoint() {
         return "http://127.0.0.1:" + port;
+    }
+
+    public long pid() {
+        return process.pid();
     }
 
     public Path credentials() {

@@ -1,0 +1,127 @@
+package dev.mainstay.jepsen.rehearsal;
+
+import dev.mainstay.jepsen.rehearsal.Timeline.Action;
+import dev.mainstay.jepsen.rehearsal.Timeline.Effect;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+/// What happens to the nodes, and what the manual tells the operator to do then. Each incident
+/// begins and ends with two healthy sites. For one thread.
+final class Incidents {
+
+    private final Sites sites;
+    private final Timeline timeline;
+    private final Random random;
+
+    Incidents(Sites sites, Timeline timeline, long seed) {
+        this.sites = sites;
+        this.timeline = timeline;
+        this.random = new Random(seed);
+    }
+
+    /// Returns every incident but the upgrade once, in a seeded order.
+    List<Action> round() {
+        var round =
+                new ArrayList<Action>(
+                        List.of(
+                                () -> kill("the leader", sites.leader(sites.primary()), Effect.ENDS_NODES),
+                                () -> kill("a follower", follower(), Effect.ENDS_NODES),
+                                () -> kill("the standby's leader", sites.leader(sites.standby()), Effect.NONE),
+                                this::switchOver,
+                                this::loseZone,
+                                this::replace,
+                                this::switchSites));
+        Collections.shuffle(round, random);
+        return round;
+    }
+
+    /// Upgrades the standby and then the primary, node by node.
+    void upgrade(Path unpacked) throws Exception {
+        timeline.step("upgrade the standby", Effect.NONE, () -> upgrade(sites.standby(), unpacked));
+        incident("upgrade the primary", Effect.ENDS_NODES, () -> upgrade(sites.primary(), unpacked));
+        var query = "SELECT bool_and(newest_format = cluster_format) FROM ha.upgrade_status";
+        sites.awaitAnswer(sites.primary().getFirst(), query, "t");
+        sites.shop().run("ALTER SYSTEM SET ha.read_leases = " + (random.nextBoolean() ? "'leader'" : "'all'"));
+    }
+
+    private void upgrade(List<Host> site, Path unpacked) throws Exception {
+        var order = new ArrayList<>(site);
+        Collections.shuffle(order, random);
+        for (var host : order) {
+            host.stop();
+            host.install(unpacked);
+            host.start();
+            site.forEach(member -> sites.awaitMembers(member, Sites.ZONES));
+        }
+    }
+
+    private void kill(String role, Host host, Effect effect) throws Exception {
+        incident("kill %s %s".formatted(role, host.name()), effect, () -> {
+            host.kill();
+            Thread.sleep(random.nextInt(2000, 10_000));
+            host.start();
+        });
+    }
+
+    /// The manual promises that no transaction fails.
+    void switchOver() throws Exception {
+        var next = follower();
+        var call = "SELECT ha.switchover('%s')".formatted(next.name());
+        incident("switch over to " + next.name(), Effect.NONE, () -> sites.awaitAnswer(next, call, next.name()));
+    }
+
+    /// The leader's zone falls silent, to its peers and to its clients. It returns either with its
+    /// process as it was, or after a restart.
+    private void loseZone() throws Exception {
+        var host = sites.leader(sites.primary());
+        incident("lose the zone of " + host.name(), Effect.ENDS_NODES, () -> {
+            var process = host.process().orElseThrow();
+            sites.isolate(host);
+            process.pause();
+            Thread.sleep(30_000);
+            if (random.nextBoolean()) {
+                process.resume();
+            } else {
+                host.kill();
+                host.start();
+            }
+            sites.heal();
+        });
+    }
+
+    private void replace() throws Exception {
+        var host = sites.primary().get(random.nextInt(Sites.ZONES));
+        var survivor = sites.primary().get((host.number() + 1) % Sites.ZONES);
+        incident("replace " + host.name(), Effect.ENDS_NODES, () -> {
+            host.kill();
+            host.erase();
+            sites.awaitAnswer(survivor, "SELECT status, reachable FROM ha.health", "critical|2");
+            var command = survivor.database("postgres").run("SELECT ha.replace_member(?)", host.name()).getFirst();
+            host.start(command.substring(command.indexOf("--join")).split(" ", -1));
+        });
+    }
+
+    private void switchSites() throws Exception {
+        var host = sites.standby().get(random.nextInt(Sites.ZONES));
+        incident("switch to the site of " + host.name(), Effect.ENDS_NODES, () -> {
+            timeline.say(host.command("site", "switchover").replace('\n', ' '));
+            sites.noteSwitch();
+        });
+    }
+
+    private Host follower() {
+        var followers = new ArrayList<>(sites.primary());
+        followers.remove(sites.leader(sites.primary()));
+        return followers.get(random.nextInt(followers.size()));
+    }
+
+    private void incident(String name, Effect effect, Action action) throws Exception {
+        timeline.step(name, effect, () -> {
+            action.run();
+            sites.awaitHealth();
+        });
+    }
+}

@@ -1,0 +1,135 @@
+package dev.mainstay.jepsen.rehearsal;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// The record of a rehearsal: its steps, requests, errors and verdicts. Times are seconds since the
+/// application began. Thread-safe.
+final class Timeline {
+
+    /// The errors that "Retry errors" of the manual lists. The driver reports a broken connection
+    /// as 08001, 08003 or 08006.
+    static final Set<String> RETRIED =
+            Set.of("40001", "40P01", "57P03", "25006", "57P01", "08007", "08001", "08003", "08006");
+
+    /// The seconds after a step in which a client may still use a connection that the step broke.
+    private static final double AFTERMATH = 5;
+
+    /// Which errors a step may cause, by the manual.
+    enum Effect {
+        NONE(Set.of()),
+        LOCKS_TABLES(Set.of("40P01")),
+        ENDS_NODES(RETRIED);
+
+        // The set is immutable.
+        @SuppressWarnings("ImmutableEnumChecker")
+        private final Set<String> states;
+
+        Effect(Set<String> states) {
+            this.states = states;
+        }
+    }
+
+    record Step(String name, Effect effect, double began, double ended) {}
+
+    /// @param due when the request should have been sent, by the steady rate
+    /// @param seconds from then until its success, with all retries
+    record Request(double due, double seconds) {}
+
+    /// @param work the request or the step that got the error
+    /// @param began when the attempt that failed began
+    /// @param ordinary why the error needs no step as its cause; empty if it does
+    record Failure(
+            String work, String state, String message, double began, double at, String ordinary) {}
+
+    record Verdict(String name, boolean holds, String evidence) {}
+
+    interface Action {
+        void run() throws Exception;
+    }
+
+    private final long origin = System.nanoTime();
+    // All guarded by this.
+    private final List<Step> steps = new ArrayList<>();
+    private final List<Request> requests = new ArrayList<>();
+    private final List<Failure> failures = new ArrayList<>();
+    private final List<Verdict> verdicts = new ArrayList<>();
+
+    double now() {
+        return (System.nanoTime() - origin) / 1e9;
+    }
+
+    void sleepUntil(double time) throws InterruptedException {
+        Thread.sleep(Math.max(0, Math.round((time - now()) * 1000)));
+    }
+
+    void step(String name, Effect effect, Action action) throws Exception {
+        var began = now();
+        say(name);
+        try {
+            action.run();
+        } finally {
+            say("%s: ended after %.1f s".formatted(name, now() - began));
+            synchronized (this) {
+                steps.add(new Step(name, effect, began, now()));
+            }
+        }
+    }
+
+    synchronized void answered(double due) {
+        requests.add(new Request(due, now() - due));
+    }
+
+    synchronized void failed(String work, SQLException error, double began, String ordinary) {
+        var state = Objects.requireNonNullElse(error.getSQLState(), "none");
+        var message = String.valueOf(error.getMessage()).lines().findFirst().orElse("");
+        failures.add(new Failure(work, state, message, began, now(), ordinary));
+        if (!RETRIED.contains(state) && ordinary.isEmpty()) {
+            say("%s failed: %s %s".formatted(work, state, error.getMessage()));
+        }
+    }
+
+    synchronized void judge(String name, boolean holds, String evidence) {
+        verdicts.add(new Verdict(name, holds, evidence));
+        say("%s %s: %s".formatted(holds ? "holds  " : "BROKEN ", name, evidence));
+    }
+
+    /// Returns the cause of an error. The answer is final once all steps have ended.
+    synchronized Optional<String> cause(Failure failure) {
+        if (!failure.ordinary().isEmpty()) {
+            return Optional.of(failure.ordinary());
+        }
+        return steps.reversed().stream()
+                .filter(step -> step.effect().states.contains(failure.state()))
+                .filter(step -> step.began() <= failure.at())
+                .filter(step -> failure.began() <= step.ended() + AFTERMATH)
+                .map(Step::name)
+                .findFirst();
+    }
+
+    synchronized List<Step> steps() {
+        return List.copyOf(steps);
+    }
+
+    synchronized List<Request> requests() {
+        return List.copyOf(requests);
+    }
+
+    synchronized List<Failure> failures() {
+        return List.copyOf(failures);
+    }
+
+    synchronized List<Verdict> verdicts() {
+        return List.copyOf(verdicts);
+    }
+
+    /// Prints a line of progress, with the time of day for a search in the journals.
+    void say(String text) {
+        System.out.printf("%.23s %6.1f s  %s%n", Instant.now(), now(), text);
+    }
+}
