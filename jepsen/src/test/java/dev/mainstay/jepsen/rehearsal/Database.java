@@ -19,7 +19,9 @@ record Database(String address) {
 
     Connection connect() throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:postgresql://" + address + "&user=postgres&connectTimeout=2&socketTimeout=300");
+                "jdbc:postgresql://"
+                        + address
+                        + "&user=postgres&connectTimeout=2&socketTimeout=300");
     }
 
     /// Runs the statements in one transaction, unless there is only one.

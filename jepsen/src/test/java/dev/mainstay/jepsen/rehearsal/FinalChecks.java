@@ -18,7 +18,16 @@ final class FinalChecks {
     static final String END = "end";
 
     private static final List<String> TABLES =
-            List.of("migration", "tenant", "account", "orders", "shipment", "visit", "job", "edition", "product");
+            List.of(
+                    "migration",
+                    "tenant",
+                    "account",
+                    "orders",
+                    "shipment",
+                    "visit",
+                    "job",
+                    "edition",
+                    "product");
     private static final String CHECK_INDEXES =
             "SELECT count(bt_index_check(indexrelid, heapallindexed => true)) FROM pg_index i"
                     + " JOIN pg_class c ON c.oid = indexrelid"
@@ -37,14 +46,29 @@ final class FinalChecks {
     void checkApplication(Shop shop) throws SQLException {
         var primary = sites.shop();
         compare("the invariants hold", List.of(), primary.run(Database.script("invariants.sql")));
-        compare("the balances are the acknowledged ones", shop.balances(), primary.run("SELECT tenant, id, balance FROM account"));
+        compare(
+                "the balances are the acknowledged ones",
+                shop.balances(),
+                primary.run("SELECT tenant, id, balance FROM account"));
         var tokens = shop.orders().stream().map(order -> order.token().toString()).toList();
-        compare("the orders are the acknowledged ones", tokens, primary.run("SELECT token FROM orders"));
-        var events = tokens.stream().flatMap(token -> Stream.of(token + " placed", token + " shipped")).toList();
+        compare(
+                "the orders are the acknowledged ones",
+                tokens,
+                primary.run("SELECT token FROM orders"));
+        var events =
+                tokens.stream()
+                        .flatMap(token -> Stream.of(token + " placed", token + " shipped"))
+                        .toList();
         compare("the outbox has delivered the orders' events", events, shop.deliveredEvents());
         subscriber.awaitMigration(END);
-        compare("the subscriber has each event once", events, subscriber.shop().run("SELECT event FROM outbox"));
-        compare("no index is invalid", List.of(), primary.run("SELECT indexrelid::regclass FROM pg_index WHERE NOT indisvalid"));
+        compare(
+                "the subscriber has each event once",
+                events,
+                subscriber.shop().run("SELECT event FROM outbox"));
+        compare(
+                "no index is invalid",
+                List.of(),
+                primary.run("SELECT indexrelid::regclass FROM pg_index WHERE NOT indisvalid"));
     }
 
     /// @param unpacked the package that restores the archive
@@ -56,7 +80,10 @@ final class FinalChecks {
         }
         var leader = sites.leader(sites.primary());
         var lsn = sites.shop().run("SELECT pg_switch_wal()").getFirst();
-        sites.awaitAnswer(leader, "SELECT max(newest_lsn) >= '%s' FROM ha.recovery_window".formatted(lsn), "t");
+        sites.awaitAnswer(
+                leader,
+                "SELECT max(newest_lsn) >= '%s' FROM ha.recovery_window".formatted(lsn),
+                "t");
         var spare = sites.spare();
         spare.install(unpacked);
         spare.addSetting("archive.trial = true");
@@ -69,18 +96,27 @@ final class FinalChecks {
     private void checkNode(String name, Host host, List<String> digests) throws SQLException {
         var copy = host.database(Sites.DATABASE);
         var query = "SELECT count(*) FROM migration WHERE name = '%s'".formatted(END);
-        Await.until(name + " has the last commit", Sites.PATIENCE, () -> copy.peek(query).equals("1"), () -> copy.peek(query));
+        Await.until(
+                name + " has the last commit",
+                Sites.PATIENCE,
+                () -> copy.peek(query).equals("1"),
+                () -> copy.peek(query));
         compare(name + " equals the primary", digests, digests(copy));
         var checked = copy.peek(CHECK_INDEXES);
-        timeline.judge("the indexes of %s are sound".formatted(name), checked.matches("[1-9]\\d*"), checked);
+        timeline.judge(
+                "the indexes of %s are sound".formatted(name),
+                checked.matches("[1-9]\\d*"),
+                checked);
     }
 
     /// Returns each table's name, rows and checksum. The order of the columns does not count.
     private static List<String> digests(Database database) throws SQLException {
         var digests = new ArrayList<String>();
         for (var table : TABLES) {
-            var query = "SELECT '%1$s', count(*), sum(('x' || left(md5(to_jsonb(t)::text), 15))::bit(60)::bigint) FROM %1$s t";
-            digests.addAll(database.run(query.formatted(table)));
+            var sum = "sum(('x' || left(md5(to_jsonb(t)::text), 15))::bit(60)::bigint)";
+            digests.addAll(
+                    database.run(
+                            "SELECT '%1$s', count(*), %2$s FROM %1$s t".formatted(table, sum)));
         }
         return digests;
     }
@@ -93,13 +129,15 @@ final class FinalChecks {
         }
         compare("no node logs an error of its own", List.of(), complaints);
         var failures = timeline.failures();
-        var unexplained = failures.stream().filter(failure -> timeline.cause(failure).isEmpty()).toList();
+        var unexplained =
+                failures.stream().filter(failure -> timeline.cause(failure).isEmpty()).toList();
         timeline.judge(
                 "every error has a cause that the manual names",
                 unexplained.isEmpty(),
                 unexplained.isEmpty()
                         ? "%,d errors".formatted(failures.size())
-                        : "%,d have none, such as %s".formatted(unexplained.size(), unexplained.getFirst()));
+                        : "%,d have none, such as %s"
+                                .formatted(unexplained.size(), unexplained.getFirst()));
     }
 
     /// Judges whether both have the same rows equally often, in any order.
@@ -116,7 +154,12 @@ final class FinalChecks {
                 name,
                 differences.isEmpty(),
                 differences.isEmpty()
-                        ? (expected.isEmpty() ? "no exception" : "%,d compared".formatted(expected.size()))
-                        : "%,d differences: %s".formatted(differences.size(), differences.stream().limit(6).toList()));
+                        ? (expected.isEmpty()
+                                ? "no exception"
+                                : "%,d compared".formatted(expected.size()))
+                        : "%,d differences: %s"
+                                .formatted(
+                                        differences.size(),
+                                        differences.stream().limit(6).toList()));
     }
 }

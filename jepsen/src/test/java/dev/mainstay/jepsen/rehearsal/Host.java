@@ -94,8 +94,8 @@ final class Host {
     /// Replaces the package of a stopped node, and sets the old version's journal aside.
     void install(Path unpacked) throws IOException {
         if (Files.exists(journal())) {
- Files.move(journal(), file("journal-before-upgrade.log"));
-}
+            Files.move(journal(), file("journal-before-upgrade.log"));
+        }
         installed = unpacked;
         // The warm-up of a standby would take the processors from the nodes that serve.
         addSetting("startup.warm_up = false");

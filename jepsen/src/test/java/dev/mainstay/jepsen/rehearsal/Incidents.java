@@ -27,9 +27,17 @@ final class Incidents {
         var round =
                 new ArrayList<Action>(
                         List.of(
-                                () -> kill("the leader", sites.leader(sites.primary()), Effect.ENDS_NODES),
-                                () -> kill("a follower", follower(), Effect.ENDS_NODES),
-                                () -> kill("the standby's leader", sites.leader(sites.standby()), Effect.NONE),
+                                () ->
+                                        kill(
+                                                "the leader",
+                                                sites.leader(sites.primary()),
+                                                Effect.DISTURBS_NODES),
+                                () -> kill("a follower", follower(), Effect.DISTURBS_NODES),
+                                () ->
+                                        kill(
+                                                "the standby's leader",
+                                                sites.leader(sites.standby()),
+                                                Effect.NONE),
                                 this::switchOver,
                                 this::loseZone,
                                 this::replace,
@@ -41,10 +49,16 @@ final class Incidents {
     /// Upgrades the standby and then the primary, node by node.
     void upgrade(Path unpacked) throws Exception {
         timeline.step("upgrade the standby", Effect.NONE, () -> upgrade(sites.standby(), unpacked));
-        incident("upgrade the primary", Effect.ENDS_NODES, () -> upgrade(sites.primary(), unpacked));
+        incident(
+                "upgrade the primary",
+                Effect.DISTURBS_NODES,
+                () -> upgrade(sites.primary(), unpacked));
         var query = "SELECT bool_and(newest_format = cluster_format) FROM ha.upgrade_status";
         sites.awaitAnswer(sites.primary().getFirst(), query, "t");
-        sites.shop().run("ALTER SYSTEM SET ha.read_leases = " + (random.nextBoolean() ? "'leader'" : "'all'"));
+        sites.shop()
+                .run(
+                        "ALTER SYSTEM SET ha.read_leases = "
+                                + (random.nextBoolean() ? "'leader'" : "'all'"));
     }
 
     private void upgrade(List<Host> site, Path unpacked) throws Exception {
@@ -59,57 +73,76 @@ final class Incidents {
     }
 
     private void kill(String role, Host host, Effect effect) throws Exception {
-        incident("kill %s %s".formatted(role, host.name()), effect, () -> {
-            host.kill();
-            Thread.sleep(random.nextInt(2000, 10_000));
-            host.start();
-        });
+        incident(
+                "kill %s %s".formatted(role, host.name()),
+                effect,
+                () -> {
+                    host.kill();
+                    Thread.sleep(random.nextInt(2000, 10_000));
+                    host.start();
+                });
     }
 
     /// The manual promises that no transaction fails.
     void switchOver() throws Exception {
         var next = follower();
         var call = "SELECT ha.switchover('%s')".formatted(next.name());
-        incident("switch over to " + next.name(), Effect.NONE, () -> sites.awaitAnswer(next, call, next.name()));
+        incident(
+                "switch over to " + next.name(),
+                Effect.NONE,
+                () -> sites.awaitAnswer(next, call, next.name()));
     }
 
     /// The leader's zone falls silent, to its peers and to its clients. It returns either with its
     /// process as it was, or after a restart.
     private void loseZone() throws Exception {
         var host = sites.leader(sites.primary());
-        incident("lose the zone of " + host.name(), Effect.ENDS_NODES, () -> {
-            var process = host.process().orElseThrow();
-            sites.isolate(host);
-            process.pause();
-            Thread.sleep(30_000);
-            if (random.nextBoolean()) {
-                process.resume();
-            } else {
-                host.kill();
-                host.start();
-            }
-            sites.heal();
-        });
+        incident(
+                "lose the zone of " + host.name(),
+                Effect.DISTURBS_NODES,
+                () -> {
+                    var process = host.process().orElseThrow();
+                    sites.isolate(host);
+                    process.pause();
+                    Thread.sleep(30_000);
+                    if (random.nextBoolean()) {
+                        process.resume();
+                    } else {
+                        host.kill();
+                        host.start();
+                    }
+                    sites.heal();
+                });
     }
 
     private void replace() throws Exception {
         var host = sites.primary().get(random.nextInt(Sites.ZONES));
         var survivor = sites.primary().get((host.number() + 1) % Sites.ZONES);
-        incident("replace " + host.name(), Effect.ENDS_NODES, () -> {
-            host.kill();
-            host.erase();
-            sites.awaitAnswer(survivor, "SELECT status, reachable FROM ha.health", "critical|2");
-            var command = survivor.database("postgres").run("SELECT ha.replace_member(?)", host.name()).getFirst();
-            host.start(command.substring(command.indexOf("--join")).split(" ", -1));
-        });
+        incident(
+                "replace " + host.name(),
+                Effect.DISTURBS_NODES,
+                () -> {
+                    host.kill();
+                    host.erase();
+                    sites.awaitAnswer(
+                            survivor, "SELECT status, reachable FROM ha.health", "critical|2");
+                    var command =
+                            survivor.database("postgres")
+                                    .run("SELECT ha.replace_member(?)", host.name())
+                                    .getFirst();
+                    host.start(command.substring(command.indexOf("--join")).split(" ", -1));
+                });
     }
 
     private void switchSites() throws Exception {
         var host = sites.standby().get(random.nextInt(Sites.ZONES));
-        incident("switch to the site of " + host.name(), Effect.ENDS_NODES, () -> {
-            timeline.say(host.command("site", "switchover").replace('\n', ' '));
-            sites.noteSwitch();
-        });
+        incident(
+                "switch to the site of " + host.name(),
+                Effect.DISTURBS_NODES,
+                () -> {
+                    timeline.say(host.command("site", "switchover").replace('\n', ' '));
+                    sites.noteSwitch();
+                });
     }
 
     private Host follower() {
@@ -119,9 +152,12 @@ final class Incidents {
     }
 
     private void incident(String name, Effect effect, Action action) throws Exception {
-        timeline.step(name, effect, () -> {
-            action.run();
-            sites.awaitHealth();
-        });
+        timeline.step(
+                name,
+                effect,
+                () -> {
+                    action.run();
+                    sites.awaitHealth();
+                });
     }
 }

@@ -36,11 +36,14 @@ final class Rehearsal {
         this.sites = sites;
         this.subscriber = subscriber;
         usage = new Usage(sites, timeline);
-        maintenance = new Maintenance(sites, subscriber, shop, timeline, plan.seed() + 1_000_003, plan.folder());
+        maintenance =
+                new Maintenance(
+                        sites, subscriber, shop, timeline, plan.seed() + 1_000_003, plan.folder());
     }
 
     /// Runs the rehearsal on hosts whose nodes have never started, and writes the report.
-    static List<Timeline.Verdict> run(Plan plan, Sites sites, Subscriber subscriber) throws Exception {
+    static List<Timeline.Verdict> run(Plan plan, Sites sites, Subscriber subscriber)
+            throws Exception {
         sites.startPrimary();
         var postgres = sites.leader(sites.primary()).database("postgres");
         postgres.run("CREATE DATABASE " + Sites.DATABASE);
@@ -58,7 +61,10 @@ final class Rehearsal {
         var checks = new FinalChecks(sites, subscriber, timeline);
         try (var traffic = new Traffic(sites, timeline)) {
             try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
-                threads.execute(() -> attempt("the traffic", () -> traffic.send(shop, plan.seed(), plan.rate(), this::isOver)));
+                threads.execute(() ->
+                        attempt(
+                                "the traffic",
+                                () -> traffic.send(shop, plan.seed(), plan.rate(), this::isOver)));
                 threads.execute(() -> attempt("the sampling", () -> usage.sample(this::isOver)));
                 threads.execute(() -> attempt("the maintenance", this::maintain));
                 attempt("the incidents", this::runIncidents);
@@ -67,11 +73,13 @@ final class Rehearsal {
             }
             traffic.judge();
             if (!hasFailed) {
-                attempt("the final checks", () -> {
-                    drain(traffic);
-                    checks.checkApplication(shop);
-                    checks.checkCopies(plan.upgrade());
-                });
+                attempt(
+                        "the final checks",
+                        () -> {
+                            drain(traffic);
+                            checks.checkApplication(shop);
+                            checks.checkCopies(plan.upgrade());
+                        });
             }
         }
         checks.checkErrors();
@@ -104,13 +112,26 @@ final class Rehearsal {
         }
         spread(steps, 0.6 * seconds);
         var end = Math.max(seconds, timeline.now() + 0.3 * seconds);
-        // Each node leads once or twice, and so fills the caches of a leader, before the measurement.
-        spread(List.of(incidents::switchOver, incidents::switchOver), timeline.now() + 0.1 * seconds);
+        // Each node leads once or twice, and so fills the caches of a leader, before the
+        // measurement.
+        spread(
+                List.of(incidents::switchOver, incidents::switchOver),
+                timeline.now() + 0.1 * seconds);
         if (!hasFailed) {
-            var before = usage.holdings("heap-before.txt");
+            var before = holdings("heap-before.txt");
             spread(List.of(incidents::switchOver, incidents::switchOver), end);
-            usage.judge(before, usage.holdings("heap-after.txt"));
+            usage.judge(before, holdings("heap-after.txt"));
         }
+    }
+
+    /// A histogram stops a node, and on a busy machine a leader for long enough to be replaced.
+    private List<Usage.Holdings> holdings(String file) throws Exception {
+        var holdings = new ArrayList<Usage.Holdings>();
+        timeline.step(
+                "pause each node for a heap histogram",
+                Timeline.Effect.DISTURBS_NODES,
+                () -> holdings.addAll(usage.holdings(file)));
+        return holdings;
     }
 
     /// Runs the steps at equal distances, and returns at the time `end` or later.
@@ -144,7 +165,9 @@ final class Rehearsal {
 
     /// Lets the application finish its jobs and deliver its events.
     private void drain(Traffic traffic) throws Exception {
-        while (!sites.shop().run("SELECT 1 FROM job UNION ALL SELECT 1 FROM outbox LIMIT 1").isEmpty()) {
+        while (!sites.shop()
+                .run("SELECT 1 FROM job UNION ALL SELECT 1 FROM outbox LIMIT 1")
+                .isEmpty()) {
             if (!traffic.serve(shop.ship(), 0) || !traffic.serve(shop.relay(), 0)) {
                 throw new IllegalStateException("the queues cannot be emptied");
             }

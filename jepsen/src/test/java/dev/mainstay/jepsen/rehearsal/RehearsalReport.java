@@ -57,13 +57,21 @@ final class RehearsalReport {
         page.table("Steps", List.of("step", "began", "took", "longest wait"), steps());
         var file = plan.folder().resolve("report.html");
         Files.writeString(file, page.finished());
-        Files.write(plan.folder().resolve("errors.tsv"), timeline.failures().stream().map(this::line).toList());
+        Files.write(
+                plan.folder().resolve("errors.tsv"),
+                timeline.failures().stream().map(this::line).toList());
         figures.forEach((name, value) -> timeline.say(name + ": " + value));
         timeline.say("the report is " + file);
     }
 
     private static FaultBand band(Step step) {
-        return new FaultBand((long) (step.began() * 1e9), (long) (step.ended() * 1e9), step.name(), "", true, "");
+        return new FaultBand(
+                (long) (step.began() * 1e9),
+                (long) (step.ended() * 1e9),
+                step.name(),
+                "",
+                true,
+                "");
     }
 
     private Map<String, String> figures() {
@@ -83,7 +91,8 @@ final class RehearsalReport {
     private List<Point> longestWaits() {
         var longest = new TreeMap<Long, Double>();
         for (var request : requests) {
-            longest.merge(Math.round(request.due() / seconds * POINTS), request.seconds(), Math::max);
+            longest.merge(
+                    Math.round(request.due() / seconds * POINTS), request.seconds(), Math::max);
         }
         var points = new ArrayList<Point>();
         longest.forEach((slot, wait) -> points.add(new Point(slot * seconds / POINTS, wait)));
@@ -93,7 +102,8 @@ final class RehearsalReport {
     private Map<String, List<Point>> byNode(ToDoubleFunction<Usage.Sample> value) {
         var lines = new TreeMap<String, List<Point>>();
         for (var sample : samples) {
-            lines.computeIfAbsent(sample.node(), _ -> new ArrayList<>()).add(new Point(sample.at(), value.applyAsDouble(sample)));
+            lines.computeIfAbsent(sample.node(), _ -> new ArrayList<>())
+                    .add(new Point(sample.at(), value.applyAsDouble(sample)));
         }
         return lines;
     }
@@ -102,20 +112,37 @@ final class RehearsalReport {
     private List<List<String>> errors() {
         var rows = new ArrayList<List<String>>();
         timeline.failures().stream()
-                .collect(groupingBy(f -> List.of(cause(f), f.state(), f.message().replaceAll("\\d+", "N")), LinkedHashMap::new, toList()))
+                .collect(
+                        groupingBy(
+                                f ->
+                                        List.of(
+                                                cause(f),
+                                                f.state(),
+                                                f.message().replaceAll("\\d+", "N")),
+                                LinkedHashMap::new,
+                                toList()))
                 .forEach((_, same) -> {
                     var first = same.getFirst();
-                    rows.add(List.of(cause(first), first.state(), first.message(), "%,d".formatted(same.size())));
+                    rows.add(
+                            List.of(
+                                    cause(first),
+                                    first.state(),
+                                    first.message(),
+                                    "%,d".formatted(same.size())));
                 });
         return rows;
     }
 
     private List<List<String>> steps() {
         var rows = new ArrayList<List<String>>();
-        for (var step : timeline.steps().stream().sorted(Comparator.comparingDouble(Step::began)).toList()) {
+        for (var step :
+                timeline.steps().stream()
+                        .sorted(Comparator.comparingDouble(Step::began))
+                        .toList()) {
             var longest =
                     requests.stream()
-                            .filter(request -> request.due() >= step.began() && request.due() <= step.ended())
+                            .filter(request ->
+                                    request.due() >= step.began() && request.due() <= step.ended())
                             .mapToDouble(Request::seconds)
                             .max()
                             .orElse(0);
@@ -130,7 +157,14 @@ final class RehearsalReport {
     }
 
     private String line(Failure failure) {
-        return "%.2f\t%.2f\t%s\t%s\t%s\t%s".formatted(failure.began(), failure.at(), cause(failure), failure.work(), failure.state(), failure.message());
+        return "%.2f\t%.2f\t%s\t%s\t%s\t%s"
+                .formatted(
+                        failure.began(),
+                        failure.at(),
+                        cause(failure),
+                        failure.work(),
+                        failure.state(),
+                        failure.message());
     }
 
     private String cause(Failure failure) {

@@ -54,6 +54,7 @@ class RehearsalTest {
     }
 
     private static Path path(String property) {
-        return Path.of(Objects.requireNonNull(System.getProperty(property), "run jepsen/rehearsal"));
+        return Path.of(
+                Objects.requireNonNull(System.getProperty(property), "run jepsen/rehearsal"));
     }
 }

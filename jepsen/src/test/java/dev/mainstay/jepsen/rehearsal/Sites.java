@@ -42,7 +42,10 @@ final class Sites implements AutoCloseable {
                         HOSTS, n -> List.of(base + n * Host.PORTS + 1, base + n * Host.PORTS + 2));
         wiring.links().latency(BETWEEN_ZONES);
         heal();
-        var rules = List.of("host all postgres 127.0.0.1/32 trust", "hostssl all all all scram-sha-256");
+        var rules =
+                List.of(
+                        "host all postgres 127.0.0.1/32 trust",
+                        "hostssl all all all scram-sha-256");
         Files.write(folder.resolve("pg_hba.conf"), rules);
         var key = Files.writeString(folder.resolve("archive.key"), "0123456789abcdef".repeat(4));
         var settings =
@@ -96,7 +99,9 @@ final class Sites implements AutoCloseable {
 
     /// Waits until every node of both sites says that all is well.
     void awaitHealth() {
-        var query = "SELECT status, reachable, CASE WHEN status NOT IN ('ok', 'standby') THEN detail ELSE '' END FROM ha.health";
+        var query =
+                "SELECT status, reachable, CASE WHEN status NOT IN ('ok', 'standby') THEN detail"
+                        + " ELSE '' END FROM ha.health";
         primary().forEach(host -> awaitAnswer(host, query, "ok|3|"));
         standby().forEach(host -> awaitAnswer(host, query, "standby|3|"));
     }
@@ -158,7 +163,8 @@ final class Sites implements AutoCloseable {
         return folder.resolve("ca.crt");
     }
 
-    /// Returns the hosts of both sites as JDBC lists them, with those of a zone first in their site.
+    /// Returns the hosts of both sites as JDBC lists them, with those of a zone first in their
+    /// site.
     String jdbcHosts(int zone) {
         var order = new ArrayList<Host>();
         for (var number = 0; number < 2; number++) {

@@ -11,7 +11,9 @@ final class Subscriber implements AutoCloseable {
     private final PostgresServers server;
 
     Subscriber() throws IOException {
-        server = PostgresServers.start(0, "wal_retrieve_retry_interval=1s", "wal_receiver_timeout=15s");
+        server =
+                PostgresServers.start(
+                        0, "wal_retrieve_retry_interval=1s", "wal_receiver_timeout=15s");
     }
 
     void subscribe(Sites sites) throws SQLException {
@@ -46,7 +48,10 @@ final class Subscriber implements AutoCloseable {
                 "the subscriber answers %s with true".formatted(query),
                 Sites.PATIENCE,
                 () -> shop().peek(query).equals("t"),
-                () -> shop().peek("SELECT *, pg_read_file('../n0.log') FROM pg_stat_subscription_stats"));
+                () ->
+                        shop().peek(
+                                        "SELECT *, pg_read_file('../n0.log') FROM"
+                                                + " pg_stat_subscription_stats"));
     }
 
     @Override

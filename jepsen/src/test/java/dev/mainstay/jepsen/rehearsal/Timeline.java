@@ -24,7 +24,7 @@ final class Timeline {
     enum Effect {
         NONE(Set.of()),
         LOCKS_TABLES(Set.of("40P01")),
-        ENDS_NODES(RETRIED);
+        DISTURBS_NODES(RETRIED);
 
         // The set is immutable.
         @SuppressWarnings("ImmutableEnumChecker")

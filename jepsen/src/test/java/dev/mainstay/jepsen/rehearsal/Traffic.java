@@ -32,7 +32,10 @@ final class Traffic implements AutoCloseable {
             var config = new HikariConfig();
             config.setJdbcUrl(
                     "jdbc:postgresql://%s/%s?targetServerType=primary&sslmode=verify-full&sslrootcert=%s"
-                                    .formatted(sites.jdbcHosts(zone), Sites.DATABASE, sites.authority())
+                                    .formatted(
+                                            sites.jdbcHosts(zone),
+                                            Sites.DATABASE,
+                                            sites.authority())
                             + "&connectTimeout=2&sslResponseTimeout=2000&socketTimeout=10"
                             + (zone < Sites.ZONES ? "&options=-c%20ha.route%3Dleader" : ""));
             config.setUsername("app");
@@ -47,7 +50,8 @@ final class Traffic implements AutoCloseable {
     }
 
     /// Sends requests until `isOver`, and returns when all have ended.
-    void send(Shop shop, long seed, int perSecond, BooleanSupplier isOver) throws InterruptedException {
+    void send(Shop shop, long seed, int perSecond, BooleanSupplier isOver)
+            throws InterruptedException {
         var random = new Random(seed);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var next = timeline.now(); !isOver.getAsBoolean(); next += 1.0 / perSecond) {
@@ -75,8 +79,11 @@ final class Traffic implements AutoCloseable {
                 return true;
             } catch (SQLException e) {
                 var isConflict = request.isSerializable() && "40001".equals(e.getSQLState());
-                timeline.failed(request.name(), e, began, isConflict ? "a conflict at SERIALIZABLE" : "");
-                if (!Timeline.RETRIED.contains(String.valueOf(e.getSQLState())) || timeline.now() > limit || !pause()) {
+                timeline.failed(
+                        request.name(), e, began, isConflict ? "a conflict at SERIALIZABLE" : "");
+                if (!Timeline.RETRIED.contains(String.valueOf(e.getSQLState()))
+                        || timeline.now() > limit
+                        || !pause()) {
                     abandoned.add("%s at %.1f s: %s".formatted(request.name(), timeline.now(), e));
                     return false;
                 }
@@ -118,7 +125,9 @@ final class Traffic implements AutoCloseable {
         try {
             return pool.getConnection();
         } catch (SQLTransientConnectionException e) {
-            throw e.getSQLState() != null ? e : new SQLException("the pool has no free connection", "08001", e);
+            throw e.getSQLState() != null
+                    ? e
+                    : new SQLException("the pool has no free connection", "08001", e);
         }
     }
 

@@ -56,7 +56,8 @@ final class Usage {
     private void sample(Host host, NodeProcess process) {
         try {
             var disk = Directories.bytes(host.data()) / MIB;
-            samples.add(new Sample(timeline.now(), host.name(), process.residentBytes() / MIB, disk));
+            samples.add(
+                    new Sample(timeline.now(), host.name(), process.residentBytes() / MIB, disk));
         } catch (IOException | UncheckedIOException _) {
             // An incident has just ended the process.
         }
@@ -107,10 +108,19 @@ final class Usage {
             isLevel &= last.files() - first.files() <= FILES_GROWTH_MAX;
             evidence.add(
                     "n%d from %.0f to %.0f MiB and from %d to %d files"
-                            .formatted(node, first.heapMib(), last.heapMib(), first.files(), last.files()));
+                            .formatted(
+                                    node,
+                                    first.heapMib(),
+                                    last.heapMib(),
+                                    first.files(),
+                                    last.files()));
         }
-        timeline.judge("the live heap and the open files are level", isLevel, String.join(", ", evidence));
+        timeline.judge(
+                "the live heap and the open files are level", isLevel, String.join(", ", evidence));
         var peak = samples.stream().mapToDouble(Sample::residentMib).max().orElseThrow();
-        timeline.judge("no node outgrows memory.total", peak <= RESIDENT_MIB_MAX, "at most %.0f MiB resident".formatted(peak));
+        timeline.judge(
+                "no node outgrows memory.total",
+                peak <= RESIDENT_MIB_MAX,
+                "at most %.0f MiB resident".formatted(peak));
     }
 }
