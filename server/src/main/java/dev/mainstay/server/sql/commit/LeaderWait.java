@@ -3,6 +3,7 @@ package dev.mainstay.server.sql.commit;
 import dev.mainstay.consensus.MemberStatus;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -24,6 +25,7 @@ public final class LeaderWait {
     private static final double SILENT = 0.6;
 
     private final Supplier<MemberStatus> standing;
+    private final BooleanSupplier isCutOff;
     private final LongSupplier silentMillis;
     private final double silentMillisMax;
     private final LongSupplier nanoTime;
@@ -34,18 +36,22 @@ public final class LeaderWait {
     /// Whether the last [#poll] found a leader. Volatile: written by the thread that polls.
     private volatile boolean wasLed;
 
+    /// @param isCutOff whether this node has led and lost its majority. It would not hear of a new
+    ///   leader, so its clients should try the other nodes at once
     /// @param silentMillis the time since this node last heard from its leader; -1 if it has none
     public LeaderWait(
-            Supplier<MemberStatus> standing, LongSupplier silentMillis, Duration electionTimeout) {
-        this(standing, silentMillis, electionTimeout, System::nanoTime);
+            Supplier<MemberStatus> standing, BooleanSupplier isCutOff, LongSupplier silentMillis, Duration electionTimeout) {
+        this(standing, isCutOff, silentMillis, electionTimeout, System::nanoTime);
     }
 
     LeaderWait(
             Supplier<MemberStatus> standing,
+ BooleanSupplier isCutOff,
             LongSupplier silentMillis,
             Duration electionTimeout,
             LongSupplier nanoTime) {
         this.standing = standing;
+        this.isCutOff = isCutOff;
         this.silentMillis = silentMillis;
         this.silentMillisMax = electionTimeout.toMillis() * SILENT;
         this.nanoTime = nanoTime;
@@ -81,6 +87,9 @@ public final class LeaderWait {
     public synchronized void await() {
         long begin = nanoTime.getAsLong();
         for (long now = begin; isRecent(now) && now - begin < WAIT_NANOS_MAX && !hasLeader(); ) {
+ if (isCutOff.getAsBoolean()) {
+ return;
+ }
             try {
                 wait(POLL_MILLIS);
             } catch (InterruptedException e) {

@@ -15,6 +15,7 @@ class LeaderWaitTest {
     private static final MemberId SELF = new MemberId("n1", 1);
     private static final MemberId OTHER = new MemberId("n2", 2);
 
+    private boolean isCutOff;
     private long silentMillis;
     private long nanoTime;
     private long step;
@@ -27,6 +28,7 @@ class LeaderWaitTest {
     private final LeaderWait leaderWait =
             new LeaderWait(
                     this::status,
+ () -> isCutOff,
                     () -> silentMillis,
                     Duration.ofSeconds(1),
                     () -> nanoTime += step);
@@ -56,6 +58,17 @@ class LeaderWaitTest {
         leaderWait.await();
 
         assertThat(looks).isEqualTo(4);
+    }
+
+    @Test
+    void nobodyWaits_atALeaderThatHasLostItsMajority() {
+        leaderWait.poll();
+        ledFrom = looks + 3;
+        isCutOff = true;
+
+        leaderWait.await();
+
+        assertThat(looks).isEqualTo(2);
     }
 
     @Test
