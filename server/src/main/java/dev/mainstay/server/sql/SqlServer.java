@@ -219,7 +219,10 @@ public final class SqlServer implements AutoCloseable {
     private static LeaderWait leaderWait(
             NodeConfig config, Gateway gateway, Dependencies dependencies) {
         return new LeaderWait(
-                gateway::status, gateway::isCutOff, dependencies.silentMillis, config.raft().electionTimeout());
+                gateway::status,
+                gateway::isCutOff,
+                dependencies.silentMillis,
+                config.raft().electionTimeout());
     }
 
     private static RemoteSessionService.Service service(

@@ -40,13 +40,16 @@ public final class LeaderWait {
     ///   leader, so its clients should try the other nodes at once
     /// @param silentMillis the time since this node last heard from its leader; -1 if it has none
     public LeaderWait(
-            Supplier<MemberStatus> standing, BooleanSupplier isCutOff, LongSupplier silentMillis, Duration electionTimeout) {
+            Supplier<MemberStatus> standing,
+            BooleanSupplier isCutOff,
+            LongSupplier silentMillis,
+            Duration electionTimeout) {
         this(standing, isCutOff, silentMillis, electionTimeout, System::nanoTime);
     }
 
     LeaderWait(
             Supplier<MemberStatus> standing,
- BooleanSupplier isCutOff,
+            BooleanSupplier isCutOff,
             LongSupplier silentMillis,
             Duration electionTimeout,
             LongSupplier nanoTime) {
@@ -87,9 +90,9 @@ public final class LeaderWait {
     public synchronized void await() {
         long begin = nanoTime.getAsLong();
         for (long now = begin; isRecent(now) && now - begin < WAIT_NANOS_MAX && !hasLeader(); ) {
- if (isCutOff.getAsBoolean()) {
- return;
- }
+            if (isCutOff.getAsBoolean()) {
+                return;
+            }
             try {
                 wait(POLL_MILLIS);
             } catch (InterruptedException e) {

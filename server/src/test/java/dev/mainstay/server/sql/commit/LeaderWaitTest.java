@@ -28,7 +28,7 @@ class LeaderWaitTest {
     private final LeaderWait leaderWait =
             new LeaderWait(
                     this::status,
- () -> isCutOff,
+                    () -> isCutOff,
                     () -> silentMillis,
                     Duration.ofSeconds(1),
                     () -> nanoTime += step);
