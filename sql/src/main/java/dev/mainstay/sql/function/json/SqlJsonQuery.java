@@ -11,7 +11,9 @@ import dev.mainstay.sql.kind.JsonOptions.Behavior;
 import dev.mainstay.sql.kind.JsonOptions.Flag;
 import dev.mainstay.sql.kind.SqlJsonForm;
 import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Floats;
 import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.json.JsonReader;
@@ -65,11 +67,24 @@ final class SqlJsonQuery {
             var value = arguments[i + 1];
             search.pass(
                     (String) Objects.requireNonNull(arguments[i]),
-                    ToJson.of(value, call.baseType(type), call),
+                    variable(value, type, call),
                     type.oid(),
                     value);
         }
         return search;
+    }
+
+    /// A number stays a number even if it is not finite, and a float is rounded as by its cast to
+    /// numeric. Other types, domains too, are converted as by `to_jsonb`.
+    private static Json variable(@Nullable Object value, PgType type, CallSite call) {
+        return switch (value) {
+            case Double number when type.oid() == Oids.FLOAT8 ->
+                    new Json.Numeral(Floats.toNumeric(number));
+            case Float number when type.oid() == Oids.FLOAT4 ->
+                    new Json.Numeral(Floats.toNumeric(number));
+            case Numeric number when type.oid() == Oids.NUMERIC -> new Json.Numeral(number);
+            case null, default -> ToJson.of(value, call.baseType(type), call);
+        };
     }
 
     PgType type() {

@@ -26,7 +26,12 @@ public final class PathSearch {
         private final @Nullable StandardDateTime moment;
 
         private Item(PathItem item) {
-            json = PathFunctions.json(item);
+            // A variable may be NaN or infinite. JSON has no such numbers, so they leave as
+            // strings.
+            json =
+                    item instanceof PathItem.Value(Json.Numeral(var number)) && !number.isFinite()
+                            ? new Json.Text(number.toString())
+                            : PathFunctions.json(item);
             moment = item instanceof PathItem.DateTime(var found) ? found : null;
         }
 
