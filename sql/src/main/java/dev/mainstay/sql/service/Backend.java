@@ -79,6 +79,12 @@ public interface Backend {
     /// Returns a setting's value in its base unit, as `pg_settings` shows it.
     @Nullable String rawSetting(String name);
 
+    /// Returns who has chosen a setting's value, as `pg_settings` shows it, or null if nobody has.
+    @Nullable String settingSource(String name);
+
+    /// Returns the value that RESET would restore, or null if the session computes the setting.
+    @Nullable String settingAfterReset(String name);
+
     /// One end of a connection.
     record Address(String host, int port) {}
 

@@ -121,6 +121,16 @@ public final class SessionBackend implements Backend {
     }
 
     @Override
+    public @Nullable String settingSource(String name) {
+        return context.settings.source(name);
+    }
+
+    @Override
+    public @Nullable String settingAfterReset(String name) {
+        return context.settings.afterReset(name);
+    }
+
+    @Override
     public @Nullable String outcome(String key) {
         var status = context.node.transactions().outcome(context.sessionLocks.scoped(key));
         return status == null ? null : status.label();

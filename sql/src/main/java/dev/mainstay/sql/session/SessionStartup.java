@@ -18,6 +18,10 @@ import java.util.function.Predicate;
 /// Admits a client's new session, and gives it its initial settings.
 public final class SessionStartup {
 
+    /// What `pg_settings.source` calls the stored settings of each [#weight].
+    private static final List<String> SOURCES =
+            List.of("global", "database", "user", "database user");
+
     private final SessionContext context;
 
     public SessionStartup(Session session) {
@@ -107,7 +111,7 @@ public final class SessionStartup {
                 .filter(found -> found.role() == 0 || found.role() == role.oid())
                 .filter(found -> found.database() == 0 || found.database() == catalog.databaseOid())
                 .sorted(Comparator.comparingInt(SessionStartup::weight))
-                .forEach(found -> apply(found.values()));
+                .forEach(found -> apply(found.values(), SOURCES.get(weight(found))));
     }
 
     private static int weight(RoleSettings found) {
@@ -115,14 +119,14 @@ public final class SessionStartup {
     }
 
     /// A setting that has become invalid causes a warning and does not prevent the login.
-    private void apply(Map<String, String> values) {
+    private void apply(Map<String, String> values, String source) {
         values.forEach((name, value) -> {
             // As in PostgreSQL, the login overrides a stored session user.
             if (name.equalsIgnoreCase("session_authorization")) {
                 return;
             }
             try {
-                context.settings.setDefaultUnchecked(name, value);
+                context.settings.setDefaultFrom(source, name, value);
             } catch (SqlException e) {
                 context.warn(e.state(), String.valueOf(e.getMessage()));
             }

@@ -63,6 +63,9 @@ public final class SessionSettings {
     /// The values that RESET restores, where they differ from the server's defaults.
     private final Map<String, String> defaults = new HashMap<>();
 
+    /// Who has chosen each of the [#defaults], in the words of `pg_settings.source`.
+    private final Map<String, String> sources = new HashMap<>();
+
     /// The custom settings that the current transaction has created.
     private final List<String> newCustomSettings = new ArrayList<>(0);
 
@@ -129,6 +132,24 @@ public final class SessionSettings {
         }
         var read = SettingValueParser.read(setting, key, systemValue);
         return SettingEffects.supportedValue(key, read, _ -> {});
+    }
+
+    /// Returns the value that RESET would restore, or null if the session computes the setting.
+    public @Nullable String afterReset(String name) {
+        var key = SettingList.key(name);
+        return session.computed(key) == null ? resetValue(key) : null;
+    }
+
+    /// Returns who has chosen the value, in the words of `pg_settings.source`, or null if nobody
+    /// has.
+    public @Nullable String source(String name) {
+        var key = SettingList.key(name);
+        if (state.local().containsKey(key) || state.session().containsKey(key)) {
+            return "session";
+        }
+        boolean isOfSystem =
+                session.systemValues().containsKey(key) && SettingEffects.fixedValue(key) == null;
+        return sources.getOrDefault(key, isOfSystem ? "configuration file" : null);
     }
 
     /// Returns whether the setting has a value that ends with the transaction.
@@ -230,9 +251,20 @@ public final class SessionSettings {
         var key = SettingList.key(setting.name());
         var value = Objects.requireNonNull(resetValue(key));
         var kept = session.accept(setting, value, isLocal);
-        if (kept != null) {
+        if (!isLocal && value.equals(kept) && session.computed(key) == null) {
+            remove(key);
+        } else if (kept != null) {
             put(key, kept, isLocal);
         }
+    }
+
+    /// Removes the session's own value, so that the setting follows ALTER SYSTEM again.
+    private void remove(String key) {
+        var own = new HashMap<>(state.session());
+        var local = new HashMap<>(state.local());
+        own.remove(key);
+        local.remove(key);
+        enter(new State(own, local));
     }
 
     private void put(String key, String value, boolean isLocal) {
@@ -284,14 +316,8 @@ public final class SessionSettings {
             if (setting == null) {
                 put(key, defaults.getOrDefault(key, ""), false);
             } else if (!isKeptByResetAll(key)) {
-                put(key, Objects.requireNonNull(resetValue(key)), false);
+                remove(key);
             }
-        }
-        if (state.session().containsKey(NEWER_DUMP_MARK)) {
-            // The next client of a pooled session must not get the rules of a dump.
-            var left = new HashMap<>(state.session());
-            left.remove(NEWER_DUMP_MARK);
-            enter(new State(left, state.local()));
         }
     }
 
@@ -308,10 +334,16 @@ public final class SessionSettings {
             } else if (setting != null) {
                 checkContext(setting, name);
             }
-            setDefaultUnchecked(name, value);
+            setDefaultFrom("client", name, value);
         } catch (SqlException e) {
             SettingRules.warnOrThrow(name, e, session::warn);
         }
+    }
+
+    /// Like [#setDefaultUnchecked], and records the default's [#source].
+    public void setDefaultFrom(String source, String name, String value) {
+        setDefaultUnchecked(name, value);
+        sources.put(SettingList.key(name), source);
     }
 
     /// Sets a session default without a permission check, for values that an authorized user stored

@@ -50,7 +50,14 @@ final class ServerTables {
                     setting.context() == Setting.Context.POSTMASTER
                             || name.startsWith("ssl")
                             || name.equals("max_connections");
-            boolean isDefault = value.equals(setting.initial());
+            var source = session.settingSource(name);
+            if (source == null) {
+                source =
+                        value.equals(setting.initial())
+                                ? "default"
+                                : isOfNode ? "configuration file" : "session";
+            }
+            var reset = session.settingAfterReset(name);
             request.add(
                     new SystemRowBuilder(17)
                             .text(name)
@@ -61,15 +68,12 @@ final class ServerTables {
                             .text(setting.extra())
                             .text(setting.context().label())
                             .text(setting.kind().name().toLowerCase(Locale.ROOT))
-                            .text(
-                                    isDefault
-                                            ? "default"
-                                            : isOfNode ? "configuration file" : "session")
+                            .text(source)
                             .text(seed == null ? null : seed.optional("min_val"))
                             .text(seed == null ? null : seed.optional("max_val"))
                             .textArray(setting.choices())
                             .text(setting.boot())
-                            .text(isOfNode ? value : setting.initial())
+                            .text(isOfNode ? value : reset == null ? setting.initial() : reset)
                             .nulls(2)
                             .flag(false));
         }
