@@ -127,14 +127,18 @@ public record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return options;
     }
 
-    /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor.
+    /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor. The
+    /// new owner has MAINTAIN if the old one had it, whatever was revoked from the new one.
     public GrantList withOwner(int next) {
         return new GrantList(withOrphansAdopted().grants, next, ofTable)
                 .changed(grant ->
                         new Grant(
                                 grant.grantee() == owner ? next : grant.grantee(),
                                 grant.grantor() == owner ? next : grant.grantor(),
-                                grant.privileges(),
+                                grant.grantee() == next && !grant.isOwnOf(owner)
+                                        ? Privileges.without(
+                                                grant.privileges(), MaintainGrants.REVOKED)
+                                        : grant.privileges(),
                                 grant.options()));
     }
 }

@@ -106,13 +106,19 @@ public final class ReindexAndCluster {
                 relation == null
                         ? null
                         : check(relation, statement.kind() == ReindexObjectType.INDEX);
+        if (named != null && warnIfNoTable(named)) {
+            return;
+        }
         boolean isSingle = named != null && !named.isPartitioned();
         var each = isSingle ? IN_PLACE : ownTransactions(phases);
         boolean isConcurrent = statement.isConcurrent();
-        if (isConcurrent
-                && (statement.kind() == ReindexObjectType.SYSTEM
-                        || (named != null && isBuiltIn(named)))) {
-            warn(SqlErrors.notSupported("cannot reindex system catalogs concurrently"));
+        boolean isSystem = statement.kind() == ReindexObjectType.SYSTEM;
+        if (isConcurrent && (isSystem || (named != null && isBuiltIn(named)))) {
+            var refusal = SqlErrors.notSupported("cannot reindex system catalogs concurrently");
+            if (isSystem) {
+                throw refusal;
+            }
+            warn(refusal);
         }
         if (isSingle && named != null && named.indexes().isEmpty() && !isBuiltIn(named)) {
             var what = isConcurrent ? "that can be reindexed concurrently" : "to reindex";
@@ -150,6 +156,15 @@ public final class ReindexAndCluster {
 
     private void warn(SqlException refusal) {
         env.sendNotice(new Notice(Notice.Severity.WARNING, refusal));
+    }
+
+    /// Returns true after a warning if the relation is of a kind that has no indexes.
+    private boolean warnIfNoTable(Relation named) {
+        if (named.kind().isTable() || named.kind() == RelationKind.MATERIALIZED_VIEW) {
+            return false;
+        }
+        warn(ObjectErrors.wrongKind(named.name(), "a table or materialized view"));
+        return true;
     }
 
     private void checkOptions(String command, List<DefElem> options, List<String> known) {
@@ -225,6 +240,9 @@ public final class ReindexAndCluster {
             return;
         }
         var table = check(name, false);
+        if (statement.indexname() == null && warnIfNoTable(table)) {
+            return;
+        }
         var index = clusterIndex(table, statement.indexname());
         if (index == null) {
             return;
@@ -280,7 +298,7 @@ public final class ReindexAndCluster {
                 "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
     }
 
-    /// Resolves a table, or the table of an index, and checks that the user may maintain it.
+    /// Resolves a relation, or the table of an index, and checks that the user may maintain it.
     private Relation check(RangeVar name, boolean isIndex) {
         var schema = QualifiedName.of(name, catalog).schema();
         var namespace = schema == null ? null : catalog.namespace(schema);
@@ -292,8 +310,7 @@ public final class ReindexAndCluster {
             var table = catalog.relation(searched, name.relname());
             var ofIndex = catalog.tableOfIndex(searched, name.relname());
             var found = isIndex ? ofIndex : table;
-            if (found != null
-                    && (found.kind().isTable() || found.kind() == RelationKind.MATERIALIZED_VIEW)) {
+            if (found != null) {
                 if (!mayMaintain(found)) {
                     var what = (isIndex ? "index " : "table ") + name.relname();
                     throw owns(found.owner())

@@ -17,6 +17,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The actions of ALTER COLUMN for defaults, generation expressions, identity and storage settings.
 final class ColumnActions {
@@ -44,7 +45,11 @@ final class ColumnActions {
             case AlterTableCmd.SetStorage(var name, var storage) -> setStorage(name, storage);
             case AlterTableCmd.SetCompression(var name, var method) -> {
                 var column = table.column(name);
-                set(column, "compression", ColumnDdl.compression(ddl, column.type(), method));
+                setUnlessInvalid(
+                        column,
+                        "compression",
+                        method,
+                        ColumnDdl.compression(ddl, column.type(), method));
             }
             case AlterTableCmd.ColumnOptions(var name, var options, var isReset) -> {
                 var column = table.column(name);
@@ -64,11 +69,19 @@ final class ColumnActions {
 
     private void setStorage(String name, String storage) {
         var column = table.column(name);
-        set(column, "storage", ColumnDdl.storage(ddl, column.type(), storage));
+        setUnlessInvalid(
+                column, "storage", storage, ColumnDdl.storage(ddl, column.type(), storage));
     }
 
-    private void set(
-            Column column, String setting, @org.jspecify.annotations.Nullable String value) {
+    /// @param checked null for the default, and for an invalid value, which changes nothing
+    private void setUnlessInvalid(
+            Column column, String setting, String written, @Nullable String checked) {
+        if (checked != null || written.equalsIgnoreCase("default")) {
+            set(column, setting, checked);
+        }
+    }
+
+    private void set(Column column, String setting, @Nullable String value) {
         var settings = new HashMap<>(column.settings());
         if (value == null) {
             settings.remove(setting);
