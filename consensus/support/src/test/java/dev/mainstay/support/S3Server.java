@@ -72,7 +72,7 @@ public final class S3Server implements AutoCloseable {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
-        } catch (IOException _) {
+        } catch (IOException e) {
             return false;
         }
     }
