@@ -178,8 +178,12 @@ final class PathConversions {
             return new StandardDateTime(type, ((TimeTz) moment.value()).micros(), 0);
         }
         var value = DateTimeOrder.cast(moment, type, run);
-        return new StandardDateTime(
-                type, value, type == Oids.TIMESTAMPTZ ? offsetAt((long) value) : 0);
+        if (type != Oids.TIMESTAMPTZ) {
+            return new StandardDateTime(type, value, 0);
+        }
+        // The item keeps its local time, even one that the change to summer time skips.
+        long local = (long) DateTimeOrder.cast(moment, Oids.TIMESTAMP, run);
+        return new StandardDateTime(type, value, (int) ((local - (long) value) / Timestamps.SECOND));
     }
 
     private int offsetAt(long timestamp) {
