@@ -183,7 +183,8 @@ final class PathConversions {
         }
         // The item keeps its local time, even one that the change to summer time skips.
         long local = (long) DateTimeOrder.cast(moment, Oids.TIMESTAMP, run);
-        return new StandardDateTime(type, value, (int) ((local - (long) value) / Timestamps.SECOND));
+        return new StandardDateTime(
+                type, value, (int) ((local - (long) value) / Timestamps.SECOND));
     }
 
     private int offsetAt(long timestamp) {
