@@ -196,7 +196,7 @@ final class ScheduleComparison {
             var reason =
                     isReindexBesideReindex(differing, reference, expected, actual)
                             ? Optional.of(Accepted.REINDEX_BESIDE_REINDEX)
-                            : explainWaitOfPostgres(differing, reference, expected, actual);
+                            : explainByLocksOfPostgres(differing, reference, expected, actual);
             verdict = reason.isPresent() ? reason.get() : verdict;
         }
         actual.forEach(history::answered);
@@ -246,9 +246,9 @@ final class ScheduleComparison {
         return false;
     }
 
-    /// Asks PostgreSQL why it has stopped a session that Mainstay has not. The schedule cannot go
-    /// on afterwards.
-    private Optional<Accepted> explainWaitOfPostgres(
+    /// Asks PostgreSQL for the locks that explain a difference. The schedule cannot go on
+    /// afterwards.
+    private Optional<Accepted> explainByLocksOfPostgres(
             Set<Character> differing,
             ScheduleSessions reference,
             Map<Character, StepOutcome> expected,
@@ -258,6 +258,12 @@ final class ScheduleComparison {
             if (!outcomeOf(session, actual).isError()
                     && reference.isDeadlockOnIndex(session, outcomeOf(session, expected))) {
                 return Optional.of(Accepted.REINDEX_BESIDE_READERS);
+            }
+            if (latestStep(session).text().matches("lock .* nowait|select pg_try_advisory_.*")
+                    && outcomeOf(session, actual).isRefusedLock()
+                    && !isStopped(outcomeOf(session, expected))
+                    && reference.mayHavePassedWaiters(session)) {
+                return Optional.of(Accepted.NO_WAIT_AS_IN_15);
             }
         }
         if (!differing.stream().allMatch(reference::isWaiting)) {

@@ -135,6 +135,22 @@ final class ScheduleSessions implements AutoCloseable {
                 .isEmpty();
     }
 
+    /// Returns whether this is PostgreSQL 17 or later, and the session holds two modes of a lock
+    /// for which another session waits.
+    boolean mayHavePassedWaiters(char name) throws IOException {
+        var query =
+                """
+                select 1 from pg_locks own join pg_locks other
+                  on (own.locktype, own.relation, own.objid) is not distinct from
+                    (other.locktype, other.relation, other.objid)
+                where own.pid = %d and own.granted and not other.granted
+                  and own.locktype in ('relation', 'advisory')
+                  and current_setting('server_version_num')::int >= 170000
+                group by other.pid having count(*) > 1
+                """;
+        return !askMonitor(name, query).isEmpty();
+    }
+
     /// Returns whether a session's outcome is a deadlock in which the lock of an index takes part.
     boolean isDeadlockOnIndex(char name, StepOutcome outcome) throws IOException {
         var query = "select 1 from pg_index where $$DETAIL$$ ~ (' relation ' || indexrelid || ' ')";

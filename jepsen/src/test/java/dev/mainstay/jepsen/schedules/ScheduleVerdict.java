@@ -19,6 +19,10 @@ sealed interface ScheduleVerdict {
         /// with NOWAIT or SKIP LOCKED.
         KEY_SHARE_DOES_NOT_WAIT,
 
+        /// Since version 17, a request that must not wait passes the waiters for a lock that its
+        /// session holds. PostgreSQL 15 refuses it, and judges this case.
+        NO_WAIT_AS_IN_15,
+
         /// Two waiting sessions were woken together, and either may go first.
         ORDER_OF_WAITERS,
         /// A statement was stopped between locks that it may take in any order.

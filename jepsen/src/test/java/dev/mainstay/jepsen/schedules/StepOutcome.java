@@ -35,6 +35,11 @@ record StepOutcome(String status, List<String> rows, String message) {
         return status.matches("(SELECT|FETCH|MOVE) .*|suspended");
     }
 
+    /// Returns whether NOWAIT or a `pg_try_advisory_…` function has not got its lock.
+    boolean isRefusedLock() {
+        return isError("55P03") || rows.equals(List.of("f"));
+    }
+
     boolean isWaiting() {
         return equals(WAITS);
     }
