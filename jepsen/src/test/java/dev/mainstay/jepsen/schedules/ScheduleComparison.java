@@ -284,6 +284,11 @@ final class ScheduleComparison {
                     && reference.waitsForTransaction(session)) {
                 return Optional.of(Accepted.KEY_SHARE_DOES_NOT_WAIT);
             }
+            if (latestStep(session).text().startsWith("update child set v = v + 1 ")
+                    && !outcomeOf(session, actual).isError()
+                    && reference.waitsForParent(session)) {
+                return Optional.of(Accepted.UNCHANGED_KEY_NOT_CHECKED);
+            }
         }
         return Optional.empty();
     }

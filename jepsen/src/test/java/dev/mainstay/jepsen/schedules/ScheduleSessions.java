@@ -135,6 +135,16 @@ final class ScheduleSessions implements AutoCloseable {
                 .isEmpty();
     }
 
+    /// Returns whether PostgreSQL shows the wait for the table `parent`, or for one of its rows.
+    boolean waitsForParent(char name) throws IOException {
+        var query =
+                """
+                select 1 from pg_locks join pg_class on pg_class.oid = relation
+                where pid = %d and relname = 'parent' and (not granted or locktype = 'tuple')
+                """;
+        return !askMonitor(name, query).isEmpty();
+    }
+
     /// Returns whether this is PostgreSQL 17 or later, and the session holds two modes of a lock
     /// for which another session waits.
     boolean mayHavePassedWaiters(char name) throws IOException {

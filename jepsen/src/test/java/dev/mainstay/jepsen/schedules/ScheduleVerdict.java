@@ -23,6 +23,10 @@ sealed interface ScheduleVerdict {
         /// session holds. PostgreSQL 15 refuses it, and judges this case.
         NO_WAIT_AS_IN_15,
 
+        /// PostgreSQL checks an unchanged foreign key when a transaction updates a row for the
+        /// second time, and waits for the parent. The key is valid without that check.
+        UNCHANGED_KEY_NOT_CHECKED,
+
         /// Two waiting sessions were woken together, and either may go first.
         ORDER_OF_WAITERS,
         /// A statement was stopped between locks that it may take in any order.
