@@ -89,7 +89,7 @@ final class Incidents {
         var call = "SELECT ha.switchover('%s')".formatted(next.name());
         incident(
                 "switch over to " + next.name(),
-                Effect.NONE,
+                Effect.MOVES_LEADER,
                 () -> sites.awaitAnswer(next, call, next.name()));
     }
 

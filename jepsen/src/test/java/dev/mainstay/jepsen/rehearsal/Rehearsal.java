@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 
 /// The course of a rehearsal. Four threads run side by side: the traffic, the incidents, the
 /// maintenance, and the sampling of memory and disks.
@@ -27,6 +28,8 @@ final class Rehearsal {
     private final Usage usage;
     private final Maintenance maintenance;
     private final CountDownLatch upgraded = new CountDownLatch(1);
+    // Keeps the working memory of a dump or a load out of the heap histograms.
+    private final Semaphore maintaining = new Semaphore(1, true);
     private volatile boolean haveIncidentsEnded;
     private volatile boolean hasMaintenanceEnded;
     private volatile boolean hasFailed;
@@ -127,10 +130,15 @@ final class Rehearsal {
     /// A histogram stops a node, and on a busy machine a leader for long enough to be replaced.
     private List<Usage.Holdings> holdings(String file) throws Exception {
         var holdings = new ArrayList<Usage.Holdings>();
+        maintaining.acquire();
+ try {
         timeline.step(
                 "pause each node for a heap histogram",
                 Timeline.Effect.DISTURBS_NODES,
                 () -> holdings.addAll(usage.holdings(file)));
+} finally {
+ maintaining.release();
+}
         return holdings;
     }
 
@@ -156,7 +164,12 @@ final class Rehearsal {
                 if (hasFailed || (round > 2 && haveIncidentsEnded)) {
                     break;
                 }
-                step.run();
+                maintaining.acquire();
+                try {
+                    step.run();
+                } finally {
+                    maintaining.release();
+                }
                 timeline.sleepUntil(timeline.now() + plan.minutes() * 0.75);
             }
         }

@@ -24,6 +24,8 @@ final class Timeline {
     enum Effect {
         NONE(Set.of()),
         LOCKS_TABLES(Set.of("40P01")),
+        /// A driver that connects meanwhile may ask each node just when it does not lead.
+        MOVES_LEADER(Set.of("08001")),
         DISTURBS_NODES(RETRIED);
 
         // The set is immutable.

@@ -22,7 +22,9 @@ final class Usage {
     private static final double MIB = 1 << 20;
     // The manual says that a node with `memory.total = 1GiB` grows to a tenth more.
     private static final double RESIDENT_MIB_MAX = 1024 * 1.15;
-    private static final double HEAP_GROWTH_MIB_MAX = 16;
+    // Two bounded structures may still be filling: the cache of written versions (8 MiB), and the
+    // index of the Raft log (about 16 MiB at `log.kept_entries`).
+    private static final double HEAP_GROWTH_MIB_MAX = 24;
     private static final int FILES_GROWTH_MAX = 100;
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern ROW_CACHE_BYTES =
