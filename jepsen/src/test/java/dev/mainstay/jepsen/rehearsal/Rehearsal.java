@@ -131,14 +131,14 @@ final class Rehearsal {
     private List<Usage.Holdings> holdings(String file) throws Exception {
         var holdings = new ArrayList<Usage.Holdings>();
         maintaining.acquire();
- try {
-        timeline.step(
-                "pause each node for a heap histogram",
-                Timeline.Effect.DISTURBS_NODES,
-                () -> holdings.addAll(usage.holdings(file)));
-} finally {
- maintaining.release();
-}
+        try {
+            timeline.step(
+                    "pause each node for a heap histogram",
+                    Timeline.Effect.DISTURBS_NODES,
+                    () -> holdings.addAll(usage.holdings(file)));
+        } finally {
+            maintaining.release();
+        }
         return holdings;
     }
 
