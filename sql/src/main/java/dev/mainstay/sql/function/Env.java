@@ -83,6 +83,11 @@ public interface Env {
 
     SessionServices session();
 
+    /// Returns whether the session's client is pg_dump.
+    default boolean isDumping() {
+        return session().backend().isDumping();
+    }
+
     EngineServices engine();
 
     RoutineCalls routines();

@@ -43,7 +43,7 @@ public final class AclItems {
     ///
     /// @param owner 0 for the default privileges of a schema, which only add to an ACL
     public static PgArray ofTable(List<Grant> grants, int owner, Env env, CatalogView catalog) {
-        boolean showsAll = catalog.hasShape18() || env.session().backend().isDumping();
+        boolean showsAll = catalog.hasShape18() || env.isDumping();
         var shown = new ArrayList<Grant>();
         for (var grant :
                 showsAll && owner != 0 ? MaintainGrants.withOwners(grants, owner) : grants) {

@@ -114,7 +114,7 @@ final class CachedRelation implements SystemScan.Table {
                 catalog.hasShape18()
                         ? Shape18.SCHEMA + "." + name
                         : WITH_TABLE_ACLS.contains(name)
-                                        && request.env().session().backend().isDumping()
+                                        && request.env().isDumping()
                                 ? "dumped " + name
                                 : name;
         var entry = (Entry) catalog.derived().computeIfAbsent(key, _ -> new Entry());

@@ -28,6 +28,11 @@ public interface SessionlessEnv extends Env {
     }
 
     @Override
+    default boolean isDumping() {
+        return false;
+    }
+
+    @Override
     default RoutineCalls routines() {
         throw new AssertionError("this test has no session");
     }
