@@ -34,7 +34,7 @@
     <surefire.timeout>1200</surefire.timeout>
     <!-- More in modules whose tests mostly wait for elections and timeouts. -->
     <test.forks>1</test.forks>
-    <test.jvm.args>-ea -Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-exports=java.base/sun.nio.ch=ALL-UNNAMED -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading</test.jvm.args>
+    <test.jvm.args>-ea -Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-exports=java.base/sun.nio.ch=ALL-UNNAMED -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading -XX:CompileCommand=quiet -XX:CompileCommand=exclude,dev.mainstay.sql.type.json.path.PathParser::*</test.jvm.args>
   </properties>
   <dependencyManagement>
     <dependencies>

@@ -113,8 +113,7 @@ final class CachedRelation implements SystemScan.Table {
         var key =
                 catalog.hasShape18()
                         ? Shape18.SCHEMA + "." + name
-                        : WITH_TABLE_ACLS.contains(name)
-                                        && request.env().isDumping()
+                        : WITH_TABLE_ACLS.contains(name) && request.env().isDumping()
                                 ? "dumped " + name
                                 : name;
         var entry = (Entry) catalog.derived().computeIfAbsent(key, _ -> new Entry());
