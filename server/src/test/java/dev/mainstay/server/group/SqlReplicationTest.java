@@ -539,6 +539,7 @@ class SqlReplicationTest {
         group.settle();
         var old = group.awaitLeader();
         var store = replica(old, Duration.ofHours(1));
+        var impatient = replica(old, Duration.ofSeconds(5));
         awaitNewestFormat(group, old);
         var id = new TxnId(0, store.newId());
         var later = new TxnId(0, store.newId());
@@ -550,12 +551,13 @@ class SqlReplicationTest {
         var failure =
                 catchThrowableOfType(SqlException.class, () -> store.commitForClient(put(id, 200)));
 
-        // Their timeout is an hour.
-        assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
+        assertFails(SqlState.CANNOT_CONNECT_NOW, () -> impatient.open(Recency.STRICT));
         if (!old.log().isCutOff()) {
             // The member had heard of a newer term, and now waits for a leader like any follower.
             return false;
         }
+        // Their timeout is an hour.
+        assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
         assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.commit(put(later, 0)));
         store.open().close();
         if (failure.state() == SqlState.CANNOT_CONNECT_NOW) {
