@@ -8,13 +8,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Numeric;
-import java.math.RoundingMode;
 
 /// `width_bucket`: finds which of `count` equal buckets between two bounds holds a number. Numbers
 /// outside the bounds get 0 or `count + 1`. The bounds may be in either order.
 ///
-/// The bucket of a `numeric` is exact. A float is multiplied before it is divided, as in PostgreSQL
-/// 15: version 18 divides first, and so puts 29 into the 29th of 100 buckets from 0 to 100.
+/// The arithmetic is PostgreSQL 15's, step by step, because its rounding decides the bucket of a
+/// number close to a border. So a number just inside the upper bound may get `count + 1` too.
 public final class WidthBucket {
 
     private WidthBucket() {}
@@ -67,8 +66,7 @@ public final class WidthBucket {
         }
         double bucket = count * (operand - lower) / (upper - lower) + 1;
         if (bucket < Integer.MAX_VALUE + 1.0) {
-            // Rounding must not push a number inside the bounds beyond the last bucket.
-            return Math.min((int) bucket, count);
+            return (int) bucket;
         }
         // PostgreSQL 15 converts the overflow to a meaningless integer.
         double part = (operand / 2 - lower / 2) / (upper / 2 - lower / 2);
@@ -90,8 +88,8 @@ public final class WidthBucket {
         if (Integer.signum(operand.compareTo(upper)) * order <= 0) {
             return above(count);
         }
-        var passed = operand.subtract(lower).multiply(Numeric.of(count)).toBigDecimal();
-        var width = upper.subtract(lower).toBigDecimal();
-        return passed.divide(width, 0, RoundingMode.DOWN).intValue() + 1;
+        var passed =
+                operand.subtract(lower).multiply(Numeric.of(count)).divide(upper.subtract(lower));
+        return above(passed.toBigDecimal().intValue());
     }
 }

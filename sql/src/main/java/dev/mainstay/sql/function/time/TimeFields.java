@@ -234,7 +234,7 @@ final class TimeFields {
             case DAY -> Numeric.of(value.days());
             case WEEK -> Numeric.of(value.days() / 7);
             case MONTH -> Numeric.of(value.months() % 12);
-            case QUARTER -> Numeric.of(value.months() % 12 / 3 + (value.months() < 0 ? -1 : 1));
+            case QUARTER -> Numeric.of(value.months() % 12 / 3 + 1);
             case YEAR -> Numeric.of(years);
             case DECADE -> Numeric.of(years / 10);
             case CENTURY -> Numeric.of(years / 100);
