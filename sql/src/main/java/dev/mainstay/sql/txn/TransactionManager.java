@@ -129,14 +129,17 @@ public final class TransactionManager {
     /// Deletes a batch of what failed transactions and dropped tables left behind. Returns false
     /// when nothing is left. Called on the leader, by one thread at a time.
     public boolean deleteGarbage() {
+        long term = store.term();
         if (!locks.awaitServing()) {
             // The leader does not know yet which loads are running on other nodes.
             return false;
         }
         try (var internal = beginInternal()) {
             var transaction = internal.transaction();
-            LongPredicate isOver = id -> !ids.isOpen(id) && !locks.isForeign(id);
-            DeadRanges.abandon(transaction, isOver);
+            LongPredicate isOver = id -> !ids.isOpen(id) && locks.isAbsentElsewhere(id, term);
+            if (!locks.awaitsLateLoads()) {
+                DeadRanges.abandon(transaction, isOver);
+            }
             RunningTransactions.abandon(transaction, isOver);
             boolean hasMoreMoves = moves.deleteBatch(transaction);
             internal.commit();

@@ -231,12 +231,13 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     @Override
-    public void awaitReclaims(long number) {
+    public boolean awaitReclaims(long number) {
         for (var node : nodes) {
             if (node.transactions != null && !node.isSilent && !node.equals(this)) {
                 node.transactions.lockOwners().reclaimAll();
             }
         }
+        return nodes.stream().noneMatch(node -> node.isSilent);
     }
 
     /// A new leader does not wait for the locks of this node, as after a failure.

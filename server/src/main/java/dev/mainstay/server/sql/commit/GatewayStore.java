@@ -196,8 +196,8 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     @Override
-    public void awaitReclaims(long term) {
-        recovery.askOthers(term);
+    public boolean awaitReclaims(long term) {
+        return recovery.askOthers(term);
     }
 
     /// Prepares this node to reclaim its locks from the leader of `term`; see

@@ -10,6 +10,8 @@ import dev.mainstay.statemachine.Feature;
 import dev.mainstay.support.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 
 /// Moves SQL locks to a new leader. The leader asks each member to reclaim the locks of its
@@ -42,30 +44,34 @@ final class LockRecovery {
                 now.leader(), now.term(), gateway.store().position().revision(), formats::allows);
     }
 
-    /// Asks all other members to reclaim their locks, and waits for them. Runs on the new leader.
-    void askOthers(long term) {
+    /// Asks all other members to reclaim their locks, and waits for them. Returns whether all have
+    /// answered in time. Runs on the new leader.
+    boolean askOthers(long term) {
         link.followLeader();
         if (!formats.allows(Feature.LOCK_TERMS)) {
-            return;
+            return true;
         }
         var self = gateway.status().self();
         long timeoutMillis =
                 gateway.offer().isSwitchoverTo(term) ? SWITCHOVER_MILLIS : FAILOVER_MILLIS;
+        var late = ConcurrentHashMap.<Member>newKeySet();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var member : gateway.membership().members()) {
                 if (!member.id().equals(self)) {
-                    threads.execute(() -> ask(member, term, timeoutMillis));
+                    threads.execute(() -> ask(member, term, timeoutMillis, late));
                 }
             }
         }
+        return late.isEmpty();
     }
 
-    private void ask(Member member, long term, long timeoutMillis) {
+    private void ask(Member member, long term, long timeoutMillis, Set<Member> late) {
         try {
             var _ = link.progress(member, 0, 0, timeoutMillis);
             link.recover(member, term, RECLAIM_MILLIS);
         } catch (LostException | SqlException _) {
             // The member's sessions can still reclaim the locks that nobody else takes.
+            late.add(member);
         }
     }
 

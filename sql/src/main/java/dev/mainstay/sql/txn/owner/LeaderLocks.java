@@ -10,6 +10,7 @@ import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.sql.txn.lock.QueuedCommit;
 import dev.mainstay.sql.txn.lock.RowPosition;
 import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.txn.store.Recency;
 import dev.mainstay.sql.txn.store.ReplicatedStore;
 import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.command.TxnId;
@@ -60,6 +61,10 @@ public final class LeaderLocks {
     /// How long a new leader keeps the history of its locks.
     private static final Duration HISTORY = Duration.ofMinutes(2);
 
+    /// How long a new leader spares the loads that it does not know, if a member was late to
+    /// reclaim its locks.
+    private static final Duration LATE_LOADS = Duration.ofSeconds(15);
+
     private final ReplicatedStore store;
     private final Runnable ownReclaims;
     private final LockTable table;
@@ -67,14 +72,17 @@ public final class LeaderLocks {
     private final DescriptorRenewals renewals;
     private final CachedLocks cached = new CachedLocks();
 
-    /// The ids of other nodes' open transactions that write to the log.
-    private final Set<Long> foreign = ConcurrentHashMap.newKeySet();
+    /// The ids of other nodes' open transactions that write to the log, with their newest owners.
+    private final Map<Long, Owner> foreign = new ConcurrentHashMap<>();
 
     /// The number of owners that have begun to write to the log.
     private final AtomicInteger committing = new AtomicInteger();
 
     /// The newest term in which this node has led. Volatile: written under `this`.
     private volatile Term newest = new Term(0, 0, Deadline.now(), new CountDownLatch(0));
+
+    /// Volatile: written by the thread of a grace period, before that ends.
+    private volatile Deadline lateLoadsEnd = Deadline.now();
 
     /// Volatile: written by the thread that hands the leadership over.
     private volatile HandOver handOver = HandOver.NONE;
@@ -131,7 +139,9 @@ public final class LeaderLocks {
                 .name("sql-lock-grace")
                 .start(() -> {
                     try {
-                        store.awaitReclaims(number);
+                        if (!store.awaitReclaims(number)) {
+                            lateLoadsEnd = Deadline.in(LATE_LOADS);
+                        }
                         ownReclaims.run();
                     } finally {
                         grace.countDown();
@@ -228,9 +238,21 @@ public final class LeaderLocks {
         return cached.open(openForeign(term, 0), recall);
     }
 
-    /// Whether the transaction with this id is still running on another node.
-    public boolean isForeign(long id) {
-        return foreign.contains(id);
+    /// Returns true if it is certain that no other node runs the transaction with this id.
+    ///
+    /// @param term a term of this node whose grace period has ended
+    public boolean isAbsentElsewhere(long id, long term) {
+        if (foreign.containsKey(id)) {
+            return false;
+        }
+        // The transaction may have left for a leader of which this node has not heard yet.
+        store.open(Recency.STRICT).close();
+        return store.term() == term;
+    }
+
+    /// Whether a member that has missed the grace period may still announce its loads.
+    public boolean awaitsLateLoads() {
+        return !lateLoadsEnd.hasPassed();
     }
 
     /// Whether a thread that must not block may take free locks and release applied ones now.
@@ -445,7 +467,7 @@ public final class LeaderLocks {
             checkNotLost();
             if (isForeign) {
                 guarded.add(new TxnId(0, number));
-                foreign.add(number);
+                foreign.put(number, this);
             }
             if (descriptor.length > 0) {
                 renewals.renew(Key.copyOf(descriptor));
@@ -516,7 +538,7 @@ public final class LeaderLocks {
             } finally {
                 table.release(owner);
                 endCommit();
-                guarded.forEach(id -> foreign.remove(id.low()));
+                guarded.forEach(id -> foreign.remove(id.low(), this));
             }
         }
 

@@ -494,12 +494,14 @@ public final class OwnedLocks {
     }
 
     private void reclaim(LockOwner former, LockOwner next) {
+        // The load comes first, because the leader waits for spilled locks only until they are
+        // reserved.
+        if (announced != 0) {
+            next.guard(announced, NO_TABLE);
+        }
         if (!held.reclaim(former.tenure(), next, () -> reserver = next)) {
             loss = loss.and(held);
             held.clear();
-        }
-        if (announced != 0) {
-            next.guard(announced, NO_TABLE);
         }
     }
 

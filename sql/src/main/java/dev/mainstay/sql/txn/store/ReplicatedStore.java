@@ -138,8 +138,8 @@ public interface ReplicatedStore {
     long termBefore(long term);
 
     /// Asks the other members to reclaim their locks from this node, which has just begun to lead
-    /// in `term`. Returns when they have finished or timed out.
-    void awaitReclaims(long term);
+    /// in `term`. Returns true when all have finished, or false if one has timed out.
+    boolean awaitReclaims(long term);
 
     /// Whether [#status] still knows every outcome that was decided after this revision.
     boolean remembersOutcomesSince(long revision);
