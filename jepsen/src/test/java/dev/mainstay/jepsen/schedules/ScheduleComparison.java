@@ -31,7 +31,6 @@ final class ScheduleComparison {
 
     private static final Pattern OBJECT_DDL =
             Pattern.compile(DDL + "(schema|type|domain|function) ");
-    private static final Pattern REINDEX = Pattern.compile("reindex index (\\w+)");
 
     private final SqlNodes postgres;
     private final SqlNodes mainstay;
@@ -174,7 +173,7 @@ final class ScheduleComparison {
         var actual = tested.settle(waitingIn(expected), pace);
         sendAnsweredSteps(reference, expected, actual);
         noteChoices(step, expected);
-        if (tested.isWaiting(step.session()) && isStopped(outcomeOf(step.session(), expected))) {
+        if (tested.isWaiting(step.session()) && outcomeOf(step.session(), expected).isStopped()) {
             stoppedSteps.add(id);
         }
         hasWaited |= !waiting.isEmpty() || actual.containsValue(StepOutcome.WAITS);
@@ -194,9 +193,8 @@ final class ScheduleComparison {
         if (verdict instanceof Finding && mayDiffer() && !isBroken(actual)) {
             noteDifferingReads(differing, expected, actual);
             var reason =
-                    isReindexBesideReindex(differing, reference, expected, actual)
-                            ? Optional.of(Accepted.REINDEX_BESIDE_REINDEX)
-                            : explainByLocksOfPostgres(differing, reference, expected, actual);
+                    new PostgresEvidence(reference, latestSteps, expected, actual)
+                            .explain(differing);
             verdict = reason.isPresent() ? reason.get() : verdict;
         }
         actual.forEach(history::answered);
@@ -221,76 +219,8 @@ final class ScheduleComparison {
     /// Returns whether two queries have results, or only PostgreSQL has missed a parent row.
     private static boolean hasReadOtherRows(StepOutcome expected, StepOutcome actual) {
         return expected.isError("23503")
-                ? !isStopped(actual)
+                ? !actual.isStopped()
                 : expected.isQueryResult() && actual.isQueryResult();
-    }
-
-    /// Returns whether only Mainstay has stopped a REINDEX, while another transaction has rebuilt
-    /// another index of the table. A deadlock also changes the outcomes of the other sessions.
-    private boolean isReindexBesideReindex(
-            Set<Character> differing,
-            ScheduleSessions reference,
-            Map<Character, StepOutcome> expected,
-            Map<Character, StepOutcome> actual)
-            throws IOException {
-        for (char session : differing) {
-            var reindex = REINDEX.matcher(latestStep(session).text());
-            var other = outcomeOf(session, actual);
-            if (reindex.matches()
-                    && !isStopped(outcomeOf(session, expected))
-                    && (other.isWaiting() ? differing.size() == 1 : other.isError("40P01"))
-                    && reference.isOtherIndexLocked(session, reindex.group(1))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// Asks PostgreSQL for the locks that explain a difference. The schedule cannot go on
-    /// afterwards.
-    private Optional<Accepted> explainByLocksOfPostgres(
-            Set<Character> differing,
-            ScheduleSessions reference,
-            Map<Character, StepOutcome> expected,
-            Map<Character, StepOutcome> actual)
-            throws IOException {
-        for (char session : differing) {
-            if (!outcomeOf(session, actual).isError()
-                    && reference.isDeadlockOnIndex(session, outcomeOf(session, expected))) {
-                return Optional.of(Accepted.REINDEX_BESIDE_READERS);
-            }
-            if (latestStep(session).text().matches("lock .* nowait|select pg_try_advisory_.*")
-                    && outcomeOf(session, actual).isRefusedLock()
-                    && !isStopped(outcomeOf(session, expected))
-                    && reference.mayHavePassedWaiters(session)) {
-                return Optional.of(Accepted.NO_WAIT_AS_IN_15);
-            }
-        }
-        if (!differing.stream().allMatch(reference::isWaiting)) {
-            return Optional.empty();
-        }
-        for (char session : differing) {
-            if (outcomeOf(session, actual).isError("40P01")) {
-                return failedWith("40P01", reference.rollBackIdleSessions()).isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(Accepted.EARLIER_DEADLOCK);
-            }
-            if (latestStep(session).text().matches("(reindex|select) .*")
-                    && reference.waitsForIndex(session)) {
-                return Optional.of(Accepted.REINDEX_BESIDE_READERS);
-            }
-            if (latestStep(session).text().matches(".*for key share (nowait|skip locked).*")
-                    && !latestStep(session).text().matches(".*(update|delete) .*")
-                    && reference.waitsForTransaction(session)) {
-                return Optional.of(Accepted.KEY_SHARE_DOES_NOT_WAIT);
-            }
-            if (latestStep(session).text().startsWith("update child set v = v + 1 ")
-                    && !outcomeOf(session, actual).isError()
-                    && reference.waitsForParent(session)) {
-                return Optional.of(Accepted.UNCHANGED_KEY_NOT_CHECKED);
-            }
-        }
-        return Optional.empty();
     }
 
     private static boolean isBroken(Map<Character, StepOutcome> outcomes) {
@@ -413,7 +343,7 @@ final class ScheduleComparison {
             if (one.isError("40001") && one.message().contains("read/write dependencies")) {
                 return Optional.of(Accepted.LATER_SERIALIZATION_FAILURE);
             }
-            if (latestStep(session).hasFreeLockOrder() && isStopped(one) && isStopped(other)) {
+            if (latestStep(session).hasFreeLockOrder() && one.isStopped() && other.isStopped()) {
                 return Optional.of(Accepted.ORDER_OF_LOCKS);
             }
         }
@@ -493,10 +423,6 @@ final class ScheduleComparison {
         var left = new ArrayList<>(facts);
         others.forEach(left::remove);
         return left;
-    }
-
-    private static boolean isStopped(StepOutcome outcome) {
-        return outcome.isWaiting() || outcome.isError();
     }
 
     private static Set<Character> failedWith(

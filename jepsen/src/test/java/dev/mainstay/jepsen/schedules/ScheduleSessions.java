@@ -119,6 +119,14 @@ final class ScheduleSessions implements AutoCloseable {
         return settleExactly();
     }
 
+    /// Runs a step again on PostgreSQL, after its session has caught up with the catalogs. Inside a
+    /// transaction a session does that only when it takes a lock that it does not hold yet.
+    StepOutcome repeatWithFreshCatalogs(ScheduleStep step) throws IOException {
+        session(step.session()).wire().run("lock pg_catalog.pg_am in access share mode");
+        start(step);
+        return Objects.requireNonNull(settleExactly().get(step.session()));
+    }
+
     /// Returns whether PostgreSQL shows the wait for a row, and not for a table or an advisory
     /// lock.
     boolean waitsForTransaction(char name) throws IOException {

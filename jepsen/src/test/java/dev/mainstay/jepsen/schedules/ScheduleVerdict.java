@@ -34,6 +34,9 @@ sealed interface ScheduleVerdict {
         /// A rollback to a savepoint freed a row that was written in a released savepoint.
         /// PostgreSQL lets the waiter of such a row wait for the whole transaction.
         WAIT_FOR_RELEASED_SAVEPOINT,
+        /// PostgreSQL answered from a catalog cache that another session's DDL had outdated. Once
+        /// it has refreshed that cache, it gives Mainstay's error.
+        STALE_CATALOG_CACHE,
         /// PostgreSQL gave XX000, as it does for some concurrent DDL.
         POSTGRES_FAILED,
         /// Two sessions made one name, and PostgreSQL reported the unique index of its catalog.

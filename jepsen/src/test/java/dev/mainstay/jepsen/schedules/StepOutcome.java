@@ -44,6 +44,10 @@ record StepOutcome(String status, List<String> rows, String message) {
         return equals(WAITS);
     }
 
+    boolean isStopped() {
+        return isWaiting() || isError();
+    }
+
     boolean agreesWith(StepOutcome other) {
         return status.equals(other.status) && rows.equals(other.rows);
     }
