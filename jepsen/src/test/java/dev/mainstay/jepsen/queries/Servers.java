@@ -174,9 +174,14 @@ final class Servers implements AutoCloseable {
             return Verdict.BOTH_FAILED;
         }
 
-        // PostgreSQL folds a constant CASE in an index, but not in ON CONFLICT, and so misses the
-        // index.
-        if (theirs.equals("42P10") && statement.text().matches("(?s).* on conflict .*case .*")) {
+        // PostgreSQL folds a CASE or a boolean constant in an index otherwise than in ON CONFLICT,
+        // and so misses the index.
+        if (theirs.equals("42P10")
+                && statement
+                        .text()
+                        .matches(
+                                "(?s).* on conflict .*(case |'(true|false)'::bool).* do update"
+                                        + " .*")) {
             return Verdict.OPEN;
         }
         if (ours.equals("57014") || OWN_LIMITS_OF_POSTGRES.contains(theirs)) {

@@ -65,7 +65,7 @@ record PostgresEvidence(
     private boolean hasUsedStaleCache(char session) throws IOException {
         var other = of(actual, session);
         return of(expected, session).isQueryResult()
-                && (other.isError("42883") || other.isError("42704") || other.isError("3F000"))
+                && other.isMissingObject()
                 && reference.repeatWithFreshCatalogs(of(steps, session)).agreesWith(other);
     }
 

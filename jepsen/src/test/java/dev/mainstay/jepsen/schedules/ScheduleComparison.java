@@ -321,6 +321,11 @@ final class ScheduleComparison {
                             || statement.matches(".* (if not exists|or replace) .*"))) {
                 return Optional.of(Accepted.DUPLICATE_NAME);
             }
+            if (one.isError("42704")
+                    && one.message().contains("was concurrently dropped")
+                    && other.isMissingObject()) {
+                return Optional.of(Accepted.DROPPED_OBJECT);
+            }
             if (statement.matches("commit|set constraints all immediate")
                     && one.isError("23503")
                     && other.isError("23505")) {

@@ -41,6 +41,9 @@ sealed interface ScheduleVerdict {
         POSTGRES_FAILED,
         /// Two sessions made one name, and PostgreSQL reported the unique index of its catalog.
         DUPLICATE_NAME,
+        /// DDL has waited for an object that was then dropped. PostgreSQL says so with 42704, and
+        /// Mainstay gives the error of a statement that begins after the drop.
+        DROPPED_OBJECT,
         /// A deferred key and a deferred foreign key are both violated, and each server names one.
         ORDER_OF_DEFERRED_ERRORS,
         /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not

@@ -31,6 +31,11 @@ record StepOutcome(String status, List<String> rows, String message) {
         return status.equals(ERROR + sqlState);
     }
 
+    /// Returns whether a function, a type or a schema does not exist.
+    boolean isMissingObject() {
+        return isError("42883") || isError("42704") || isError("3F000");
+    }
+
     boolean isQueryResult() {
         return status.matches("(SELECT|FETCH|MOVE) .*|suspended");
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
@@ -13,20 +14,25 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.PgDatabase;
 import dev.mainstay.sql.catalog.Publication;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Subscription;
 import dev.mainstay.sql.catalog.TextSearchObject;
 import dev.mainstay.sql.catalog.UserCast;
 import dev.mainstay.sql.catalog.UserOperator;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.LockWait;
 import dev.mainstay.sql.txn.lock.RowLockMode;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /// Keeps concurrent DDL from dropping or renaming an object that another statement starts to depend
 /// on. Every object that a statement stores or drops passes through here.
@@ -176,13 +182,30 @@ public final class ObjectLocks {
         editor.lock(object, RowLockMode.NO_KEY_UPDATE);
     }
 
-    /// Locks the tables that a query reads. As in PostgreSQL, a new view or table does that before
-    /// it reserves its own name.
-    public void lockSources(Query query) {
-        for (var reference : QueryReferences.of(query, editor.view())) {
-            int oid = reference.object();
-            if (reference.catalog() == BuiltInObjects.CLASS_RELATION
-                    && CatalogKeys.isUserDefined(oid)) {
+    /// Analyzes a query, and locks the tables that it reads. As in PostgreSQL, a new view or table
+    /// does that before it reserves its own name.
+    public Query analyzeAndLock(
+            AnalyzerContext context, Function<AnalyzerContext, Query> analysis) {
+        var named = new ArrayList<Integer>();
+        Query query;
+        try {
+            query = analysis.apply(context.withRelations(named::add));
+        } catch (SqlException e) {
+            // Waits for running DDL, which may be about to add the missing object.
+            lockSources(named);
+            throw e;
+        }
+        lockSources(
+                QueryReferences.of(query, editor.view()).stream()
+                        .filter(use -> use.catalog() == BuiltInObjects.CLASS_RELATION)
+                        .map(Reference::object)
+                        .toList());
+        return query;
+    }
+
+    private void lockSources(List<Integer> relations) {
+        for (int oid : relations) {
+            if (CatalogKeys.isUserDefined(oid)) {
                 var _ = transaction.tables().lockForReading(oid);
             }
         }

@@ -207,8 +207,11 @@ public final class PolicyDdl {
         if (written == null) {
             return null;
         }
-        var query = Analyzer.forDefinitions(ddl.analyzer()).policyCondition(written, table);
-        ddl.locks.lockSources(query);
+        var query =
+                ddl.locks.analyzeAndLock(
+                        ddl.analyzer(),
+                        context ->
+                                Analyzer.forDefinitions(context).policyCondition(written, table));
         return ddl.deparser().expression(Objects.requireNonNull(query.where), table);
     }
 

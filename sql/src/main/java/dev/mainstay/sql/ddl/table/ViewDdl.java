@@ -53,10 +53,20 @@ public final class ViewDdl {
                 parameters
                         .declareIn(ddl.analyzer())
                         .withPast(isStored ? PastTables.REFUSED : ddl.context.past());
-        var analyzer = isRun ? new Analyzer(context) : Analyzer.forDefinitions(context);
-        var query = analyzer.analyze(statement);
-        // A variable has a collation, which the constant that replaces it lacks.
-        query.collations = analyzer.collationsOf(query);
+        var query =
+                ddl.locks.analyzeAndLock(
+                        context,
+                        watched -> {
+                            var analyzer =
+                                    isRun
+                                            ? new Analyzer(watched)
+                                            : Analyzer.forDefinitions(watched);
+                            var analyzed = analyzer.analyze(statement);
+                            // A variable has a collation, which the constant that replaces it
+                            // lacks.
+                            analyzed.collations = analyzer.collationsOf(analyzed);
+                            return analyzed;
+                        });
         if (parameters.substitute(query) && isStored) {
             throw SqlErrors.notSupported(
                     "materialized views may not be defined using bound parameters");
@@ -69,7 +79,6 @@ public final class ViewDdl {
             throw SqlErrors.notSupported("views must not contain SELECT INTO");
         }
         var query = analyze(statement.query(), false, true, BoundParameters.NONE);
-        ddl.locks.lockSources(query);
         checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
         var name = statement.view();
@@ -246,7 +255,6 @@ public final class ViewDdl {
                         !statement.into().skipData(),
                         statement.objtype() == ObjectType.MATVIEW,
                         parameters);
-        ddl.locks.lockSources(query);
         var into = statement.into();
         var name = into.rel();
         int namespace = ddl.creationNamespace(name);
