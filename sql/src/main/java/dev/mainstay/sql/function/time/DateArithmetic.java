@@ -134,6 +134,10 @@ final class DateArithmetic {
     }
 
     static long subtract(long timestamp, Interval span, @Nullable Zone zone) {
+        if (!Timestamps.isFinite(timestamp) && span.isFinite()) {
+            // Negating the interval could overflow.
+            return timestamp;
+        }
         return add(timestamp, IntervalArithmetic.negate(span), zone);
     }
 

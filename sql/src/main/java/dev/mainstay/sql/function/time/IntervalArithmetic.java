@@ -178,9 +178,11 @@ public final class IntervalArithmetic {
         return alignTime(months, days, micros);
     }
 
-    /// Implements `age`: subtracts field by field, so that years and months follow the calendar.
+    /// Implements `age`: subtracts field by field, so that years and months follow the calendar. As
+    /// in PostgreSQL 15, `infinity` counts as a day in the year 294277, because partition keys and
+    /// generated columns have stored such ages.
     static Interval age(long a, long b) {
-        if (!Timestamps.isFinite(a) || !Timestamps.isFinite(b)) {
+        if (a == Timestamps.MINUS_INFINITY || b == Timestamps.MINUS_INFINITY) {
             return infiniteSum(Timestamps.infinitySign(a), -Timestamps.infinitySign(b));
         }
         boolean isNegative = a < b;

@@ -25,36 +25,39 @@ final class TimeTruncation {
                 .many(
                         "timestamptz_trunc_zone",
                         (_, a) ->
-                                truncate(
-                                        text(a[0]),
-                                        micros(a[1]),
-                                        TimeZoneFunctions.whole(text(a[2]))))
+                                Timestamps.isFinite(micros(a[1]))
+                                        ? truncate(
+                                                text(a[0]),
+                                                micros(a[1]),
+                                                TimeZoneFunctions.whole(text(a[2])))
+                                        : micros(a[1]))
                 .two("interval_trunc", (_, a, b) -> truncate(text(a), interval(b)))
                 .many("timestamp_bin", (_, a) -> bin(interval(a[0]), micros(a[1]), micros(a[2])))
                 .many("timestamptz_bin", (_, a) -> bin(interval(a[0]), micros(a[1]), micros(a[2])));
     }
 
     private static long truncate(String name, long timestamp) {
-        var unit = TimeUnits.ofInterval(name, TimeUnits.TIMESTAMP);
-        return truncate(name, unit, timestamp, TimeUnits.TIMESTAMP);
+        if (!Timestamps.isFinite(timestamp)) {
+            return timestamp;
+        }
+        return truncate(
+                name,
+                TimeUnits.ofInterval(name, TimeUnits.TIMESTAMP),
+                timestamp,
+                TimeUnits.TIMESTAMP);
     }
 
     private static long truncate(String name, long timestamp, Zone zone) {
-        var unit = TimeUnits.ofInterval(name, TimeUnits.TIMESTAMPTZ);
         if (!Timestamps.isFinite(timestamp)) {
-            return truncate(name, unit, timestamp, TimeUnits.TIMESTAMPTZ);
+            return timestamp;
         }
+        var unit = TimeUnits.ofInterval(name, TimeUnits.TIMESTAMPTZ);
         long offset = Timestamps.span(zone, timestamp).offset() * Timestamps.SECOND;
         long local = truncate(name, unit, timestamp + offset, TimeUnits.TIMESTAMPTZ);
         return TimeUnits.isOfTime(unit) ? local - offset : Timestamps.fromLocal(local, zone);
     }
 
     private static long truncate(String name, Unit unit, long timestamp, String type) {
-        if (!Timestamps.isFinite(timestamp)) {
-            // Only checks the unit.
-            var _ = truncate(name, unit, 0, type);
-            return timestamp;
-        }
         long size =
                 switch (unit) {
                     case MICROSECOND -> 1;
