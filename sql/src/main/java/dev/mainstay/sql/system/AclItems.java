@@ -44,9 +44,13 @@ public final class AclItems {
     /// @param owner 0 for the default privileges of a schema, which only add to an ACL
     public static PgArray ofTable(List<Grant> grants, int owner, Env env, CatalogView catalog) {
         boolean showsAll = catalog.hasShape18() || env.isDumping();
+        // After REVOKE ALL a client expects no item of the owner. A dump must keep its MAINTAIN.
+        boolean showsOwners =
+                showsAll
+                        && owner != 0
+                        && (env.isDumping() || grants.stream().anyMatch(own -> own.isOwnOf(owner)));
         var shown = new ArrayList<Grant>();
-        for (var grant :
-                showsAll && owner != 0 ? MaintainGrants.withOwners(grants, owner) : grants) {
+        for (var grant : showsOwners ? MaintainGrants.withOwners(grants, owner) : grants) {
             boolean hides = !showsAll && (MaintainGrants.isImplied(grant) || grant.isOwnOf(owner));
             var item =
                     grant.without(
