@@ -40,6 +40,10 @@ record PostgresEvidence(
                     && reference.mayHavePassedWaiters(session)) {
                 return Optional.of(Accepted.NO_WAIT_AS_IN_15);
             }
+            if (text(session).startsWith("insert into part_1 ")
+                    && reference.isStoppedAtPartitionedTable(session, of(expected, session))) {
+                return Optional.of(Accepted.PARENT_NOT_LOCKED);
+            }
             if (differing.size() == 1 && hasUsedStaleCache(session)) {
                 return Optional.of(Accepted.STALE_CATALOG_CACHE);
             }

@@ -153,6 +153,19 @@ final class ScheduleSessions implements AutoCloseable {
         return !askMonitor(name, query).isEmpty();
     }
 
+    /// Returns whether PostgreSQL shows that a session waits to read the table `part`, or names
+    /// that wait in the session's deadlock.
+    boolean isStoppedAtPartitionedTable(char name, StepOutcome outcome) throws IOException {
+        var query =
+                """
+                select 1 from pg_class c where relname = 'part' and (
+                  $$DETAIL$$ ~ ('Process %d waits for AccessShareLock on relation ' || c.oid || ' ')
+                  or exists (select from pg_locks where pid = %d and relation = c.oid
+                    and mode = 'AccessShareLock' and not granted))
+                """;
+        return !askMonitor(name, query.replace("DETAIL", outcome.message())).isEmpty();
+    }
+
     /// Returns whether this is PostgreSQL 17 or later, and the session holds two modes of a lock
     /// for which another session waits.
     boolean mayHavePassedWaiters(char name) throws IOException {

@@ -27,6 +27,9 @@ sealed interface ScheduleVerdict {
         /// second time, and waits for the parent. The key is valid without that check.
         UNCHANGED_KEY_NOT_CHECKED,
 
+        /// PostgreSQL locks the parent for a write into a partition, if its session has not cached
+        /// the partition's bound. No DDL changes that bound without locking the partition.
+        PARENT_NOT_LOCKED,
         /// Two waiting sessions were woken together, and either may go first.
         ORDER_OF_WAITERS,
         /// A statement was stopped between locks that it may take in any order.
