@@ -22,11 +22,14 @@ final class Usage {
     private static final double MIB = 1 << 20;
     // The manual says that a node with `memory.total = 1GiB` grows to a tenth more.
     private static final double RESIDENT_MIB_MAX = 1024 * 1.15;
-    // Two bounded structures may still be filling: the cache of written versions (8 MiB), and the
-    // index of the Raft log (about 16 MiB at `log.kept_entries`).
-    private static final double HEAP_GROWTH_MIB_MAX = 24;
+    // The index of the Raft log may still be filling: it takes about 16 MiB at `log.kept_entries`.
+    private static final double OBJECTS_GROWTH_MIB_MAX = 16;
+    // Ratis caches the open segment of its log and up to two closed ones, of 32 MiB each, and drops
+    // them whole. So byte arrays have a ceiling instead of a limit on their growth.
+    private static final double ARRAYS_MIB_MAX = 3 * 32 + 32;
     private static final int FILES_GROWTH_MAX = 100;
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+    private static final Pattern ARRAY_BYTES = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +\\[B ");
     private static final Pattern ROW_CACHE_BYTES =
             Pattern.compile("(?m)^mainstay_store_row_cache_bytes\\S* (\\S+)");
 
@@ -34,8 +37,10 @@ final class Usage {
 
     /// What a node holds after a full collection.
     ///
-    /// @param heapMib without the row cache, which grows with the data up to its limit
-    record Holdings(double heapMib, int files) {}
+    /// @param objectsMib all but the byte arrays
+    /// @param arraysMib the byte arrays, less the row cache, which grows with the data up to its
+    ///   limit
+    record Holdings(double objectsMib, double arraysMib, int files) {}
 
     private final Sites sites;
     private final Timeline timeline;
@@ -78,8 +83,12 @@ final class Usage {
             var line = List.of(jcmd, Long.toString(process.pid()), "GC.class_histogram");
             var histogram = ExternalCommand.run(line, Sites.PATIENCE).out();
             Files.writeString(host.file(file), histogram);
-            var bytes = number(LIVE_BYTES, histogram) - number(ROW_CACHE_BYTES, metrics(host));
-            holdings.add(new Holdings(bytes / MIB, process.openFiles()));
+            var arrays = number(ARRAY_BYTES, histogram);
+            holdings.add(
+                    new Holdings(
+                            (number(LIVE_BYTES, histogram) - arrays) / MIB,
+                            (arrays - number(ROW_CACHE_BYTES, metrics(host))) / MIB,
+                            process.openFiles()));
         }
         return holdings;
     }
@@ -106,19 +115,22 @@ final class Usage {
         for (var node = 0; node < before.size(); node++) {
             var first = before.get(node);
             var last = after.get(node);
-            isLevel &= last.heapMib() - first.heapMib() <= HEAP_GROWTH_MIB_MAX;
+            isLevel &= last.objectsMib() - first.objectsMib() <= OBJECTS_GROWTH_MIB_MAX;
+            isLevel &= last.arraysMib() <= ARRAYS_MIB_MAX;
             isLevel &= last.files() - first.files() <= FILES_GROWTH_MAX;
             evidence.add(
-                    "n%d from %.0f to %.0f MiB and from %d to %d files"
+                    "n%d: objects %.0f to %.0f MiB, arrays %.0f to %.0f MiB, files %d to %d"
                             .formatted(
                                     node,
-                                    first.heapMib(),
-                                    last.heapMib(),
+                                    first.objectsMib(),
+                                    last.objectsMib(),
+                                    first.arraysMib(),
+                                    last.arraysMib(),
                                     first.files(),
                                     last.files()));
         }
         timeline.judge(
-                "the live heap and the open files are level", isLevel, String.join(", ", evidence));
+                "the live heap and the open files are level", isLevel, String.join("; ", evidence));
         var peak = samples.stream().mapToDouble(Sample::residentMib).max().orElseThrow();
         timeline.judge(
                 "no node outgrows memory.total",
