@@ -41,17 +41,21 @@ final class CheckpointFetch {
     private final PeerGrpc.PeerBlockingStub leader;
     private final long group;
     private final Path into;
-    private final long reserveBytes;
+    private final Room room;
 
     /// The size of the checkpoint, once it is known.
     private long needed;
 
-    /// @param reserveBytes the disk space that a checkpoint must leave free
-    CheckpointFetch(PeerGrpc.PeerBlockingStub leader, long group, Path into, long reserveBytes) {
+    /// The disk space that a checkpoint may take.
+    interface Room {
+        long freeBytes() throws IOException;
+    }
+
+    CheckpointFetch(PeerGrpc.PeerBlockingStub leader, long group, Path into, Room room) {
         this.leader = leader;
         this.group = group;
         this.into = into;
-        this.reserveBytes = reserveBytes;
+        this.room = room;
     }
 
     LogPosition run() throws IOException, InterruptedException {
@@ -112,14 +116,10 @@ final class CheckpointFetch {
         Files.delete(need);
     }
 
-    private long freeBytes() throws IOException {
-        return Files.getFileStore(into).getUsableSpace() - reserveBytes;
-    }
-
     /// Fails, and deletes the downloaded files, unless `bytes` more fit. On a full disk this member
     /// could neither write its log nor open its own state.
     private void requireSpace(long bytes) throws IOException {
-        long free = freeBytes();
+        long free = room.freeBytes();
         if (bytes > free) {
             clear();
             if (needed > 0) {

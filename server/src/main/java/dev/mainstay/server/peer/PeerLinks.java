@@ -20,6 +20,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -174,7 +175,9 @@ public final class PeerLinks implements Peers, PeerCalls {
         var stub = PeerGrpc.newBlockingStub(channels.to(leader.grpcAddress()));
         fetches.incrementAndGet();
         try {
-            return new CheckpointFetch(stub, group, into, diskReserveBytes).run();
+            CheckpointFetch.Room room =
+                    () -> Files.getFileStore(into).getUsableSpace() - diskReserveBytes;
+            return new CheckpointFetch(stub, group, into, room).run();
         } finally {
             fetches.decrementAndGet();
         }

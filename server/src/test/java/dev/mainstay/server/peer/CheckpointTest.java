@@ -63,7 +63,7 @@ class CheckpointTest {
     private Store store;
     private final LogHolds holds = new LogHolds(ServedCheckpoints.KEPT);
     private ServedCheckpoints checkpoints;
-    private long reserve;
+    private long freeBytes = Long.MAX_VALUE;
     private Server server;
     private ManagedChannel channel;
 
@@ -189,7 +189,7 @@ class CheckpointTest {
     }
 
     private void fetch() throws IOException, InterruptedException {
-        new CheckpointFetch(PeerGrpc.newBlockingStub(channel), 1, into(), reserve).run();
+        new CheckpointFetch(PeerGrpc.newBlockingStub(channel), 1, into(), () -> freeBytes).run();
     }
 
     private void assertSameState() throws IOException {
@@ -408,7 +408,7 @@ class CheckpointTest {
     void aDiskWithoutRoom_isNotFilled() throws Exception {
         wire.spoil = breakInTheLargestFile();
         assertThatThrownBy(this::fetch).isInstanceOf(IOException.class);
-        reserve = Long.MAX_VALUE / 2;
+        freeBytes = -1;
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(this::fetch)
                     .isInstanceOf(IOException.class)
@@ -420,14 +420,14 @@ class CheckpointTest {
                     .extracting(file -> file.getFileName().toString())
                     .containsExactly(".checkpoint");
         }
-        reserve = 0;
+        freeBytes = Long.MAX_VALUE;
         fetch();
         assertSameState();
     }
 
     @Test
     void whoHasNoRoomForTheAnswer_doesNotAskAgainAndAgain() throws Exception {
-        reserve = Files.getFileStore(root).getUsableSpace() - 500_000;
+        freeBytes = 500_000;
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(this::fetch)
                     .isInstanceOf(IOException.class)
@@ -436,7 +436,7 @@ class CheckpointTest {
         assertThat(wire.asked).hasSizeLessThanOrEqualTo(1);
         Files.writeString(into().resolve(".need"), "");
 
-        reserve = 0;
+        freeBytes = Long.MAX_VALUE;
         fetch();
         assertSameState();
     }
