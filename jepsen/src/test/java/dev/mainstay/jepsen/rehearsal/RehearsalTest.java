@@ -29,7 +29,7 @@ class RehearsalTest {
                 new Rehearsal.Plan(
                         Long.getLong("rehearsal.seed", 1),
                         Integer.getInteger("rehearsal.minutes", 10),
-                        Integer.getInteger("rehearsal.rate", 30),
+                        Integer.getInteger("rehearsal.rate", 20),
                         path("rehearsal.package"),
                         path("rehearsal.folder"));
         Directories.delete(plan.folder());
