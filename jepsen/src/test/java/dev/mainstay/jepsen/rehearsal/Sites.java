@@ -51,6 +51,8 @@ final class Sites implements AutoCloseable {
         var settings =
                 List.of(
                         "memory.total = 1GiB",
+                        // Cached segments of the default size would hide a leak of 96 MiB.
+                        "log.segment_bytes = %dMiB".formatted(Usage.SEGMENT_MIB),
                         "security.hba_file = \"%s\"".formatted(folder.resolve("pg_hba.conf")),
                         "archive.key_file = \"%s\"".formatted(key),
                         "archive.s3.endpoint = \"%s\"".formatted(s3.endpoint()),

@@ -19,14 +19,16 @@ import java.util.regex.Pattern;
 /// Watches the nodes' memory and disks. Thread-safe.
 final class Usage {
 
+    /// The size of a segment of the nodes' Raft logs.
+    static final int SEGMENT_MIB = 4;
+
     private static final double MIB = 1 << 20;
     // The manual says that a node with `memory.total = 1GiB` grows to a tenth more.
     private static final double RESIDENT_MIB_MAX = 1024 * 1.15;
     // The index of the Raft log may still be filling: it takes about 16 MiB at `log.kept_entries`.
     private static final double OBJECTS_GROWTH_MIB_MAX = 16;
-    // Ratis caches the open segment of its log and up to two closed ones, of 32 MiB each, and drops
-    // them whole. So byte arrays have a ceiling instead of a limit on their growth.
-    private static final double ARRAYS_MIB_MAX = 3 * 32 + 32;
+    // Ratis caches the open segment of its log and up to two closed ones, and drops them whole.
+    private static final double ARRAYS_GROWTH_MIB_MAX = 3 * SEGMENT_MIB + 12;
     private static final int FILES_GROWTH_MAX = 100;
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
     private static final Pattern ARRAY_BYTES = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +\\[B ");
@@ -116,7 +118,7 @@ final class Usage {
             var first = before.get(node);
             var last = after.get(node);
             isLevel &= last.objectsMib() - first.objectsMib() <= OBJECTS_GROWTH_MIB_MAX;
-            isLevel &= last.arraysMib() <= ARRAYS_MIB_MAX;
+            isLevel &= last.arraysMib() - first.arraysMib() <= ARRAYS_GROWTH_MIB_MAX;
             isLevel &= last.files() - first.files() <= FILES_GROWTH_MAX;
             evidence.add(
                     "n%d: objects %.0f to %.0f MiB, arrays %.0f to %.0f MiB, files %d to %d"
