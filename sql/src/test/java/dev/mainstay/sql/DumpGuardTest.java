@@ -114,6 +114,35 @@ class DumpGuardTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"15", "18"})
+    void anIndexWhoseRebuildFailed_isDumped_andItsRowsCanBeUpdated(String version) {
+        var function = "create or replace function f(text) returns text immutable return ";
+        ask(function + "$1; create table t (s text, n int); insert into t values ('a'), ('A')");
+        ask("create unique index kept on t (f(s)); alter table t add exclude (f(s) with =)");
+        ask(function + "lower($1)");
+        assertThat(ask("update t set n = 1")).contains("UPDATE 2");
+        var valid = "select count(*) from pg_index where indisvalid and indexrelid >= 16384";
+        var client = new TextClient();
+        try (var session = server.open(client)) {
+            session.settings().setDefault("ha.postgres_version", version);
+            assertThat(client.ask(session, "insert into t values ('A')")).contains("23505");
+            assertThat(client.ask(session, "reindex index concurrently kept")).contains("23505");
+            assertThat(client.ask(session, valid)).startsWith("0");
+            client.ask(session, "begin");
+            client.ask(
+                    session,
+                    "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, 1"
+                            + " FROM pg_class c");
+            // The leftover of the REINDEX is the third index.
+            assertThat(client.ask(session, valid)).startsWith("2");
+            assertThat(ask(valid)).startsWith("0");
+            client.ask(session, "commit");
+        }
+        ask("drop index kept_ccnew; delete from t where s = 'A'; reindex table t");
+        assertThat(ask(valid)).startsWith("2");
+    }
+
     @Test
     void anIdentityThatBindsPartitions_isWarnedOf() {
         ask("create table t (id int generated always as identity) partition by hash (id)");

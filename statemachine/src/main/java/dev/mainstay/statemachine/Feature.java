@@ -201,6 +201,8 @@ public enum Feature {
     /// A load stores the rows of a table without a primary key under the keys that one would give
     /// them, so that adding the key moves no row.
     PRESUMED_KEYS(4, "a primary key that is added without a rewrite"),
+    /// An invalid index stores that it was valid until a rebuild failed.
+    FAILED_REBUILDS(4, "an index that awaits REINDEX"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

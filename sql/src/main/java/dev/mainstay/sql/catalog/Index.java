@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///   the included columns, from 1; 0 if the entries store none
 /// @param isTemporal whether it enforces a key whose last column is WITHOUT OVERLAPS. That is an
 ///   exclusion constraint, so `isUnique` is false, and a primary index holds no rows
+/// @param awaitsReindex whether it is invalid because its entries are outdated and a rebuild has
+///   failed. Unlike an unfinished index, it is part of the schema
 @Copyable
 public record Index(
         int oid,
@@ -44,7 +46,8 @@ public record Index(
         List<Integer> exclusionOperators,
         boolean hasRecords,
         int storedFrom,
-        boolean isTemporal)
+        boolean isTemporal,
+        boolean awaitsReindex)
         implements IndexBuilder.With {
 
     public Index {
@@ -52,13 +55,14 @@ public record Index(
         included = List.copyOf(included);
         classOptions = List.copyOf(classOptions);
         exclusionOperators = List.copyOf(exclusionOperators);
+        awaitsReindex &= !isValid;
     }
 
     /// Returns a new, valid B-tree without name or columns, whose storage number is its oid.
     public static Index of(int oid) {
         return new Index(
                 oid, "", oid, List.of(), List.of(), false, false, true, null, true, true, "btree",
-                Map.of(), false, List.of(), List.of(), false, 0, false);
+                Map.of(), false, List.of(), List.of(), false, 0, false, false);
     }
 
     /// Returns whether the index has one entry for each row, in the order of its columns. Every
@@ -183,6 +187,7 @@ public record Index(
                 List.of(),
                 false,
                 0,
+                false,
                 false);
     }
 }

@@ -252,7 +252,9 @@ final class RelationCodec {
                 .since(Feature.INCLUDED_VALUES)
                 .number(index.storedFrom())
                 .since(Feature.NEWER_CONSTRAINTS)
-                .flag(index.isTemporal());
+                .flag(index.isTemporal())
+                .since(Feature.FAILED_REBUILDS)
+                .flag(index.awaitsReindex());
     }
 
     private static Index index(CatalogFieldReader from) {
@@ -275,6 +277,7 @@ final class RelationCodec {
                 from.numbers(),
                 from.flag(),
                 from.number(),
+                from.flag(),
                 from.flag());
     }
 

@@ -41,9 +41,9 @@ final class CachedRelation implements SystemScan.Table {
 
     private static final int MEASURED_OBJECTS_MAX = 10_000;
 
-    /// The relations whose rows differ for pg_dump: see [AclItems#ofTable].
-    private static final Set<String> WITH_TABLE_ACLS =
-            Set.of("pg_class", "pg_default_acl", "pg_init_privs");
+    /// The relations whose rows differ for pg_dump: see [AclItems#ofTable] and [IndexTables].
+    private static final Set<String> DIFFERENT_IN_DUMPS =
+            Set.of("pg_class", "pg_default_acl", "pg_init_privs", "pg_index");
 
     private final String name;
     private final Set<String> keys;
@@ -110,12 +110,11 @@ final class CachedRelation implements SystemScan.Table {
     @Override
     public Iterator<@Nullable Object[]> open(SystemScan request) {
         var catalog = request.catalog();
+        var shaped = catalog.hasShape18() ? Shape18.SCHEMA + "." + name : name;
         var key =
-                catalog.hasShape18()
-                        ? Shape18.SCHEMA + "." + name
-                        : WITH_TABLE_ACLS.contains(name) && request.env().isDumping()
-                                ? "dumped " + name
-                                : name;
+                DIFFERENT_IN_DUMPS.contains(name) && request.env().isDumping()
+                        ? "dumped " + shaped
+                        : shaped;
         var entry = (Entry) catalog.derived().computeIfAbsent(key, _ -> new Entry());
         var rows = value(entry.rows);
         if (rows == null) {

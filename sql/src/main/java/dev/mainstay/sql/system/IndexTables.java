@@ -56,7 +56,7 @@ final class IndexTables {
                         .flag(index.isExclusion())
                         .flag(!table.isDeferrable(index))
                         .flag(table.flags().clusteredIndex() == index.oid())
-                        .flag(index.isValid())
+                        .flag(index.isValid() || isDumpedAlthoughInvalid(request, table, index))
                         .flag(false)
                         .flag(index.isReady())
                         .flag(true)
@@ -67,6 +67,15 @@ final class IndexTables {
                         .int2Vector(index.parts().stream().map(IndexTables::option).toList())
                         .text(expressions.isEmpty() ? null : expressions)
                         .text(index.predicate()));
+    }
+
+    /// pg_dump leaves out an invalid index and its constraint, which is right only for the leftover
+    /// of a concurrent build or drop. Release 0.3 did not store why an index is invalid.
+    private static boolean isDumpedAlthoughInvalid(
+            SystemScan request, Relation table, Index index) {
+        return !table.isPartitioned()
+                && (index.awaitsReindex() || table.constraintOf(index) != null)
+                && request.env().isDumping();
     }
 
     private static int option(Part part) {

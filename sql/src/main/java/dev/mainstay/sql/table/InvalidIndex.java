@@ -16,9 +16,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains an index that is ready but not valid, while it is built or dropped concurrently. Such
-/// an index may lack entries, and may have stale ones that no row accounts for. Belongs to one
-/// statement's thread.
+/// Maintains an index that is ready but not valid, while it is built or dropped concurrently, or
+/// awaits REINDEX. Such an index may lack entries, and may have stale ones that no row accounts
+/// for. Belongs to one statement's thread.
 ///
 /// These rules let [IndexValidation] correct the index beside the writers:
 ///
@@ -73,6 +73,10 @@ final class InvalidIndex implements IndexWriter {
         if (!Arrays.equals(key, newKey)) {
             delete(key, before);
             insert(newKey, now);
+            return;
+        }
+        if (index.awaitsReindex() && builder.hasSameInputs(before, now)) {
+            // No validation follows, and the row may be one of those that made the rebuild fail.
             return;
         }
         var entries = entries(key, now);

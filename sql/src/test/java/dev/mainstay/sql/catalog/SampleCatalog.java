@@ -252,6 +252,7 @@ public final class SampleCatalog {
                             List.of(),
                             hasRecords && where != null,
                             0,
+                            false,
                             false));
             return this;
         }

@@ -97,7 +97,12 @@ public final class ConcurrentIndexes {
         var plan = new DropPlan(ddl.view(), 0);
         var _ = plan.collect(targets);
         plan.report(targets, DropBehavior.RESTRICT, (_, _) -> {});
-        var _ = IndexPhases.change(ddl, table, oid, index -> index.withIsValid(false));
+        var _ =
+                IndexPhases.change(
+                        ddl,
+                        table,
+                        oid,
+                        index -> index.withIsValid(false).withAwaitsReindex(false));
         return oid;
     }
 
@@ -226,7 +231,8 @@ public final class ConcurrentIndexes {
         var old =
                 original.withName(freeName(ddl, table, original, "ccold"))
                         .withIsPrimary(false)
-                        .withIsValid(false);
+                        .withIsValid(false)
+                        .withAwaitsReindex(false);
         var draft = new RelationDraft(table);
         draft.indexes.set(table.indexes().indexOf(original), rebuilt);
         draft.indexes.set(table.indexes().indexOf(copy), old.withOid(copy.oid()));
