@@ -291,6 +291,16 @@ class RoutedScriptsTest {
         }
 
         @Test
+        void throughAFollower_anUpsertOfManyRowsDrawsAndLocksInBatches() throws Exception {
+            try (var session = connect(following(), "")) {
+                var upsert =
+                        "insert into serial_key (v) select generate_series(1, 1000) on conflict"
+                                + " (id) do update set v = 0";
+                assertThat(session.fewest(BEGUN, upsert, 30)).isLessThanOrEqualTo(30);
+            }
+        }
+
+        @Test
         void oneMember_cannotKeepItsOwnReadLeases() {
             assertThatThrownBy(
                             () -> first.sql("select ha.alter_node('n1', 'ha.read_leases', 'all')"))

@@ -26,6 +26,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.VirtualColumns;
 import dev.mainstay.sql.service.Progress;
+import dev.mainstay.sql.service.Sequences;
 import dev.mainstay.sql.session.Engine.StatementContext;
 import dev.mainstay.sql.table.StoredTables;
 import dev.mainstay.sql.type.Oids;
@@ -49,6 +50,9 @@ final class BulkLoad implements Rows {
     private final Evaluator where;
     private final Progress progress;
     private final @Nullable Object[] row;
+
+    /// Null for a subscription's rows, which are loaded on the leader.
+    private Sequences.@Nullable Batch draws;
 
     /// How many rows have passed the WHERE clause.
     private long passed;
@@ -105,6 +109,8 @@ final class BulkLoad implements Rows {
                         values,
                         condition(table, where, work, execution),
                         work.env().session().progress());
+        var sequences = work.env().engine().sequences();
+        load.draws = sequences.newBatch(() -> !callsVolatileRoutine(table, columns, where, work));
         execution.begin(statement, (_, _) -> load);
         long count = 0;
         try (var written = tables.modify(insert, execution)) {
@@ -259,6 +265,10 @@ final class BulkLoad implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        return draws == null ? read() : draws.<@Nullable Object @Nullable []>run(this::read);
+    }
+
+    private @Nullable Object @Nullable [] read() {
         for (var from = given.next(); from != null; from = given.next()) {
             for (int i = 0; i < row.length; i++) {
                 var value = values[i];
@@ -280,5 +290,9 @@ final class BulkLoad implements Rows {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        if (draws != null) {
+            draws.close();
+        }
+    }
 }

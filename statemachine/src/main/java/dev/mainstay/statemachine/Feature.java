@@ -203,6 +203,8 @@ public enum Feature {
     PRESUMED_KEYS(4, "a primary key that is added without a rewrite"),
     /// An invalid index stores that it was valid until a rebuild failed.
     FAILED_REBUILDS(4, "an index that awaits REINDEX"),
+    /// A node asks the leader for several values of a sequence at once.
+    SEQUENCE_RANGES(4, "a range of sequence values"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -126,6 +126,10 @@ public final class Execution implements AutoCloseable {
         return opener.open(plan, this);
     }
 
+    public List<Plan> subPlans() {
+        return subPlans;
+    }
+
     public Plan subPlan(int number) {
         return subPlans.get(number);
     }

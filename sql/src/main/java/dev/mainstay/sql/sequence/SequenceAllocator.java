@@ -5,13 +5,14 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.sequence.SequenceRequest.Answer;
 import dev.mainstay.sql.sequence.SequenceRequest.Kind;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.DryRun;
 import dev.mainstay.sql.txn.ReadSet;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import dev.mainstay.sql.txn.lock.LockBatch;
 import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.statemachine.Feature;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import org.jspecify.annotations.Nullable;
 
 /// Allocates sequence values for the sessions of a node. The leader does it for all nodes, so that
 /// values come in order and `setval` takes effect everywhere at once. Thread-safe.
@@ -25,12 +26,34 @@ public final class SequenceAllocator {
         this.store = new SequenceStore(transactions);
     }
 
-    long next(Relation relation, DryRun dryRun) {
-        var sequence = SequenceDefinition.of(relation);
-        var drawn = dryRun.takeDrawn(sequence);
-        return drawn != null
-                ? drawn
-                : ask(new SequenceRequest(Kind.NEXT, sequence, 0, false)).last();
+    long next(SequenceDefinition sequence) {
+        return ask(new SequenceRequest(Kind.NEXT, sequence, 0, false)).last();
+    }
+
+    /// Returns whether another node leads, and knows [#nextRange].
+    boolean hasRemoteRanges() {
+        var replica = transactions.store();
+        return replica.term() == 0 && replica.allows(Feature.SEQUENCE_RANGES);
+    }
+
+    /// Draws at least one value, and at most `count`.
+    SequenceRange nextRange(SequenceDefinition sequence, int count) {
+        var answer =
+                askRemoteLeader(new SequenceRequest(Kind.NEXT_RANGE, sequence, 0, false, count));
+        return answer == null ? store.nextRange(sequence, 1) : SequenceRange.decode(answer);
+    }
+
+    /// Returns the last `count` values of a range. They stay a gap if that fails, or if the
+    /// sequence has been used since.
+    void giveBack(SequenceDefinition sequence, SequenceRange range, int count) {
+        var request = new SequenceRequest(Kind.GIVE_BACK, sequence, range.ticket(), false, count);
+        try {
+            if (transactions.store().hasLeader()) {
+                var _ = transactions.sendSequenceRequest(request.encode());
+            }
+        } catch (LockOwner.LostException | SqlException _) {
+            // A new leader begins with a new block anyway.
+        }
     }
 
     /// Returns a placeholder for the next value, for a dry run. It lies just beyond the reserved
@@ -66,16 +89,20 @@ public final class SequenceAllocator {
     }
 
     private Answer ask(SequenceRequest question) {
-        while (true) {
-            if (transactions.store().term() != 0) {
-                return execute(question);
-            }
+        var answer = askRemoteLeader(question);
+        return answer == null ? execute(question) : Answer.decode(answer);
+    }
+
+    /// Returns null if this node leads.
+    private byte @Nullable [] askRemoteLeader(SequenceRequest question) {
+        while (transactions.store().term() == 0) {
             try {
-                return Answer.decode(transactions.sendSequenceRequest(question.encode()));
+                return transactions.sendSequenceRequest(question.encode());
             } catch (LockOwner.LostException _) {
                 // Retries. A value that was allocated and never arrived leaves a gap.
             }
         }
+        return null;
     }
 
     /// Serves another node's request. Throws [LockOwner.LostException] if this node does not lead.
@@ -87,6 +114,12 @@ public final class SequenceAllocator {
         return switch (request.kind()) {
             case NEXT_AHEAD, NEXT_AT_REVISION -> drawAhead(request);
             case NEXT, SET, LOOK -> execute(request).encode();
+            case NEXT_RANGE -> store.nextRange(request.counted(), request.count()).encode();
+            case GIVE_BACK -> {
+                store.takeBack(request.counted(), request.value(), request.count());
+                // The link sends no empty answer.
+                yield new byte[1];
+            }
         };
     }
 
@@ -127,6 +160,7 @@ public final class SequenceAllocator {
                 var position = store.position(target);
                 yield new Answer(position.last(), position.isCalled(), store.reserved(target));
             }
+            case NEXT_RANGE, GIVE_BACK -> throw new AssertionError(question);
         };
     }
 }

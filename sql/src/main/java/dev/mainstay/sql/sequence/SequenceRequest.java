@@ -8,7 +8,13 @@ import dev.mainstay.statemachine.mvcc.ByteSource;
 /// fields go last.
 ///
 /// @param value the argument of SET, like `isCalled`
-record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolean isCalled) {
+/// @param count the number of values that NEXT_RANGE wants, or GIVE_BACK returns
+record SequenceRequest(
+        Kind kind, SequenceDefinition counted, long value, boolean isCalled, int count) {
+
+    SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolean isCalled) {
+        this(kind, counted, value, isCalled, 0);
+    }
 
     enum Kind {
         NEXT('n'),
@@ -18,6 +24,12 @@ record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolea
 
         /// Like NEXT_AHEAD, if the store still has the revision in `value`, and drawing keeps it.
         NEXT_AT_REVISION('r'),
+
+        /// Is answered with a [SequenceRange].
+        NEXT_RANGE('m'),
+
+        /// Returns the end of the range whose ticket is in `value`.
+        GIVE_BACK('b'),
 
         SET('s'),
         LOOK('l');
@@ -73,6 +85,7 @@ record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolea
                 .int64(definition.cache())
                 .int8(definition.isCycling() ? 1 : 0)
                 .int64(definition.first())
+                .int32(count)
                 .toByteArray();
     }
 
@@ -97,7 +110,8 @@ record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolea
                         0,
                         false,
                         in.int64());
+        int count = kind == Kind.NEXT_RANGE || kind == Kind.GIVE_BACK ? in.int32() : 0;
         return new SequenceRequest(
-                kind, new SequenceDefinition(name, storage, definition), value, isCalled);
+                kind, new SequenceDefinition(name, storage, definition), value, isCalled, count);
     }
 }

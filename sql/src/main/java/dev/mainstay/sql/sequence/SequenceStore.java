@@ -11,6 +11,7 @@ import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.TransactionManager;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
@@ -53,6 +54,10 @@ final class SequenceStore {
 
         /// The random stamp of this node's last write, which reveals writes of other nodes.
         private long stamp;
+
+        /// The ticket of the range that ends at `position`, while nothing else has used the
+        /// sequence since; else 0.
+        private long ticket;
     }
 
     SequenceStore(TransactionManager transactions) {
@@ -74,8 +79,39 @@ final class SequenceStore {
             var next = step(target, position);
             block.position = next;
             block.left--;
+            block.ticket = 0;
             return next.last();
         }
+    }
+
+    /// Draws up to `wanted` values from one block. A cycling sequence gives only one, because the
+    /// values might not be consecutive.
+    SequenceRange nextRange(SequenceDefinition target, int wanted) {
+        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
+        synchronized (block) {
+            long first = next(target);
+            int further = target.definition().isCycling() ? 0 : Math.min(wanted - 1, block.left);
+            advance(target, block, further);
+            block.ticket = ThreadLocalRandom.current().nextLong() | 1;
+            return new SequenceRange(first, 1 + further, block.ticket);
+        }
+    }
+
+    /// Takes back the last values of a range, unless the sequence has been used since.
+    void takeBack(SequenceDefinition target, long ticket, int count) {
+        var block = blocks.computeIfAbsent(target.storage(), _ -> new Block());
+        synchronized (block) {
+            if (block.ticket == ticket) {
+                block.ticket = 0;
+                advance(target, block, -count);
+            }
+        }
+    }
+
+    private static void advance(SequenceDefinition target, Block block, int steps) {
+        long last = Objects.requireNonNull(block.position).last();
+        block.position = new Position(last + steps * target.definition().increment(), true);
+        block.left -= steps;
     }
 
     private static boolean isUsable(Block block, SequenceDefinition target, long term) {
@@ -147,6 +183,7 @@ final class SequenceStore {
 
     /// Moves the stored position, in a transaction of its own.
     private void write(SequenceDefinition target, Block block, Function<Position, Position> move) {
+        block.ticket = 0;
         while (true) {
             try (var internal = transactions.beginInternal()) {
                 var transaction = internal.transaction();

@@ -15,6 +15,7 @@ import dev.mainstay.sql.txn.PastState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session's access to sequences: checks privileges, and remembers values for `currval` and
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionSequences implements Sequences {
 
     private final SequenceAllocator allocator;
+    private final BatchedDraws draws;
     private final Env env;
     private final Map<Integer, Long> given = new HashMap<>();
     private @Nullable Long last;
@@ -29,6 +31,7 @@ public final class SessionSequences implements Sequences {
 
     public SessionSequences(SequenceAllocator allocator, Env env) {
         this.allocator = allocator;
+        this.draws = new BatchedDraws(allocator);
         this.env = env;
     }
 
@@ -94,12 +97,17 @@ public final class SessionSequences implements Sequences {
         if (transaction.dryRun.isRunning()) {
             return allocator.assumeNext(relation, transaction, env.catalog().epoch());
         }
-        long value = allocator.next(relation, transaction.dryRun);
+        long value = draws.next(relation, transaction.dryRun);
         env.session().retries().save(new Saved(relation.oid()), () -> save(relation.oid()));
         given.put(relation.oid(), value);
         lastUsed = relation.oid();
         last = value;
         return value;
+    }
+
+    @Override
+    public Batch newBatch(BooleanSupplier isAllowed) {
+        return draws.newBatch(isAllowed);
     }
 
     /// Names the values of one sequence in the session's retry log.
@@ -158,6 +166,7 @@ public final class SessionSequences implements Sequences {
         if (past != null) {
             return new State(past.last(), 0, past.isCalled());
         }
+        draws.giveBack(relation.storage());
         var now = allocator.state(relation, env.session().backend().isStandby());
         return new State(now.last(), now.reserved(), now.isCalled());
     }
@@ -194,6 +203,7 @@ public final class SessionSequences implements Sequences {
         var relation = relation(sequence);
         checkWritable("setval");
         checkAllowed(relation, "w");
+        draws.giveBack(relation.storage());
         allocator.set(locked(relation), value, isCalled);
         // Other sessions may draw from the new position at once, so it cannot be taken back.
         env.session().retries().forbid();

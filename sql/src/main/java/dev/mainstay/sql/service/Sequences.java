@@ -1,6 +1,9 @@
 package dev.mainstay.sql.service;
 
 import dev.mainstay.sql.catalog.Relation;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The sequence operations of one session: `nextval`, `currval`, `lastval` and `setval`.
 public interface Sequences {
@@ -9,6 +12,21 @@ public interface Sequences {
 
     /// Returns the next value for an identity column, which needs no privilege on the sequence.
     long nextIdentity(int sequence);
+
+    /// Work that may get sequence values before it asks for them, to save round trips to the
+    /// leader.
+    interface Batch extends AutoCloseable {
+
+        <T extends @Nullable Object> T run(Supplier<T> work);
+
+        /// Gives back the unused values. May be called twice, and never fails.
+        @Override
+        void close();
+    }
+
+    /// @param isAllowed is asked only after several draws. It must return false if the work can see
+    ///   what another transaction commits meanwhile, since that one may have drawn later values
+    Batch newBatch(BooleanSupplier isAllowed);
 
     /// Returns the value that [#next] last returned in this session. Fails with 55000 if there is
     /// none.

@@ -76,6 +76,9 @@ final class ModifiedRows implements Rows {
     /// A plain INSERT needs no read-ahead, because it does not wait for the locks of its keys.
     private Rows openInput() {
         var rows = execution.open(plan.input());
+        if (plan.command() == Query.Command.INSERT && transaction.prefetch.isUseful()) {
+            rows = new InsertInput(rows, plan, execution);
+        }
         if (plan.conflict() == null || !execution.prefetchesLocks()) {
             return rows;
         }

@@ -28,8 +28,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
@@ -440,10 +442,8 @@ public final class StoredRewrite implements TableRewrite {
                 changed.put(
                         column, Evaluators.compile(RowRuleReader.row(before, value), execution)));
         int kept = Math.min(before.columns().size(), after.columns().size());
-        forEach(
-                before,
-                execution,
-                (_, old) -> {
+        UnaryOperator<@Nullable Object[]> conversion =
+                old -> {
                     @Nullable Object[] row = new @Nullable Object[after.columns().size()];
                     System.arraycopy(old, 0, row, 0, kept);
                     for (var change : changed.entrySet()) {
@@ -454,8 +454,20 @@ public final class StoredRewrite implements TableRewrite {
                             row[column.number() - 1] = null;
                         }
                     }
-                    consumer.accept(row);
-                });
+                    return row;
+                };
+        BooleanSupplier allowsEarlyDraws =
+                () ->
+                        values.values().stream()
+                                .allMatch(value ->
+                                        EarlyEvaluation.readsOnlySnapshot(
+                                                value, execution.catalog()));
+        try (var draws = execution.env().engine().sequences().newBatch(allowsEarlyDraws)) {
+            forEach(
+                    before,
+                    execution,
+                    (_, old) -> consumer.accept(draws.run(() -> conversion.apply(old))));
+        }
     }
 
     @Override
