@@ -41,21 +41,21 @@ final class CheckpointFetch {
     private final PeerGrpc.PeerBlockingStub leader;
     private final long group;
     private final Path into;
-    private final Room room;
+    private final FreeSpace freeSpace;
 
     /// The size of the checkpoint, once it is known.
     private long needed;
 
     /// The disk space that a checkpoint may take.
-    interface Room {
+    interface FreeSpace {
         long freeBytes() throws IOException;
     }
 
-    CheckpointFetch(PeerGrpc.PeerBlockingStub leader, long group, Path into, Room room) {
+    CheckpointFetch(PeerGrpc.PeerBlockingStub leader, long group, Path into, FreeSpace freeSpace) {
         this.leader = leader;
         this.group = group;
         this.into = into;
-        this.room = room;
+        this.freeSpace = freeSpace;
     }
 
     LogPosition run() throws IOException, InterruptedException {
@@ -119,7 +119,7 @@ final class CheckpointFetch {
     /// Fails, and deletes the downloaded files, unless `bytes` more fit. On a full disk this member
     /// could neither write its log nor open its own state.
     private void requireSpace(long bytes) throws IOException {
-        long free = room.freeBytes();
+        long free = freeSpace.freeBytes();
         if (bytes > free) {
             clear();
             if (needed > 0) {

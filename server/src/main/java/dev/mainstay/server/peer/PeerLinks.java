@@ -175,9 +175,9 @@ public final class PeerLinks implements Peers, PeerCalls {
         var stub = PeerGrpc.newBlockingStub(channels.to(leader.grpcAddress()));
         fetches.incrementAndGet();
         try {
-            CheckpointFetch.Room room =
+            CheckpointFetch.FreeSpace freeSpace =
                     () -> Files.getFileStore(into).getUsableSpace() - diskReserveBytes;
-            return new CheckpointFetch(stub, group, into, room).run();
+            return new CheckpointFetch(stub, group, into, freeSpace).run();
         } finally {
             fetches.decrementAndGet();
         }

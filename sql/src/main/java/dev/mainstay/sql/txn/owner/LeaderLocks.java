@@ -61,7 +61,7 @@ public final class LeaderLocks {
     /// How long a new leader keeps the history of its locks.
     private static final Duration HISTORY = Duration.ofMinutes(2);
 
-    /// How long a new leader spares the loads that it does not know, if a member was late to
+    /// How long a new leader keeps the rows of loads that it does not know, if a member was late to
     /// reclaim its locks.
     private static final Duration LATE_LOADS = Duration.ofSeconds(15);
 
