@@ -115,6 +115,38 @@ class BatchedDrawsTest {
     }
 
     @Test
+    void anUpsert_showsEachRowsValueToAWhenClause() {
+        run("create function f() returns trigger language plpgsql as 'begin return new; end'");
+        run(
+                "create trigger f after insert on t for each row when (nextval('t_id_seq') > 0)"
+                        + " execute function f()");
+        run(FILL + " on conflict do nothing");
+        assertThat(run("select count(*) from t where id = 2 * v - 1")).isEqualTo("1000");
+    }
+
+    @Test
+    void anUpsert_showsEachRowsValueToAScanOfTheSequence() {
+        var upsert =
+                "with i as ("
+                        + FILL
+                        + " on conflict do nothing returning id, (select last_value from"
+                        + " t_id_seq where id > 0)) select count(*) from i where id = last_value";
+        assertThat(run(upsert)).isEqualTo("1000");
+    }
+
+    @Test
+    void anUpsert_takesTurnsWithAnotherInsertOfTheStatement() {
+        run("create table child (id int default nextval('t_id_seq'), parent int)");
+        var chain =
+                "with i as ("
+                        + FILL
+                        + " on conflict do nothing returning id) insert into child (parent)"
+                        + " table i";
+        run(chain);
+        assertThat(run("select count(*) from child where id = parent + 1")).isEqualTo("1000");
+    }
+
+    @Test
     void aDescendingSequence_endsAtItsLimit_andACyclingOneBeginsAgain() {
         run("alter sequence t_id_seq increment -3 minvalue -300 maxvalue -3 start -3 restart");
         run("alter table t drop constraint t_pkey");

@@ -15,6 +15,7 @@ import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Decides which parts of a plan may be evaluated early or twice, in order to predict locks, and
 /// may run while locks are prefetched. They must have no effects, and wait for nothing.
@@ -31,8 +32,45 @@ public final class EarlyEvaluation {
 
     /// Returns whether the steps of a statement may read their inputs ahead.
     public static boolean allowsReadAhead(Plan.Statement statement) {
-        return isHarmless(statement.root(), false)
-                && statement.subPlans().stream().allMatch(plan -> isHarmless(plan, false));
+        var plans =
+                Stream.concat(Stream.of(statement.root()), statement.subPlans().stream()).toList();
+        if (!plans.stream().allMatch(plan -> isHarmless(plan, false))) {
+            return false;
+        }
+        // Two INSERTs may share a sequence, and then take turns row by row.
+        long drawing =
+                plans.stream().filter(plan -> steps(plan).anyMatch(EarlyEvaluation::draws)).count();
+        return drawing == 0
+                || (drawing == 1
+                        && plans.stream()
+                                .flatMap(EarlyEvaluation::steps)
+                                .noneMatch(EarlyEvaluation::maySeeDraws));
+    }
+
+    private static Stream<Plan> steps(Plan plan) {
+        return Stream.concat(
+                Stream.of(plan), PlanTree.inputs(plan).stream().flatMap(EarlyEvaluation::steps));
+    }
+
+    private static boolean draws(Plan step) {
+        var expressions = new ArrayList<Expr>();
+        PlanTree.expressions(step, expressions::add);
+        return expressions.stream()
+                .anyMatch(one ->
+                        ExprTree.contains(
+                                one, part -> part instanceof Expr.NextValue || isNextval(part)));
+    }
+
+    /// Returns whether a step may look at a sequence between two rows: by a scan of the sequence,
+    /// or in the WHEN clause of a trigger, which is evaluated as each row is written.
+    private static boolean maySeeDraws(Plan step) {
+        return switch (step) {
+            case Plan.SystemScan scan -> CatalogKeys.isUserDefined(scan.relation());
+            case Plan.Modify modify ->
+                    modify.table().triggers().stream()
+                            .anyMatch(trigger -> trigger.condition() != null);
+            default -> false;
+        };
     }
 
     /// Returns whether the input of an INSERT may draw sequence values early, because it reads only
