@@ -246,7 +246,7 @@ async function switchesOverAndSeesTheLeaderDie() {
   await see(`${leader.name} handed over its leadership`);
   process.kill(third.pid, 'SIGKILL');
   await see('Critical: the next failure stops writes');
-  await see(new RegExp(`lost contact with the leader ${third.name}.*Writes waited \\d`));
+  await see(new RegExp(`leader ${third.name} and the other members lost contact.*Writes waited \\d`));
   await photograph('failovers');
   await open('Overview');
   await see(`${third.name} down`, region('Topology'));

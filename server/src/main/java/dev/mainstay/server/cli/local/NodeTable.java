@@ -70,7 +70,7 @@ final class NodeTable {
         if (state == OsProcess.State.GONE) {
             down += node.isReplica() ? 0 : 1;
             stopped += process.isPresent() || node.isReplica() ? 0 : 1;
-            remarks.add(node.name() + " last said: " + node.lastLine());
+            remarks.add("the journal of %s ends with: %s".formatted(node.name(), node.lastLine()));
         }
     }
 

@@ -7,8 +7,8 @@ function leaderChange({ at, term, leader, previous, reason, ...change }) {
   const why = {
     start: 'The cluster started.',
     switchover: `${previous} handed over its leadership.`,
-    failover: `The members lost contact with the leader ${previous}`
-      + (change.detection_seconds == null ? '.' : `, and began an election after ${duration(change.detection_seconds)}.`),
+    failover: `The leader ${previous} and the other members lost contact`
+      + (change.detection_seconds == null ? '.' : `, and an election began after ${duration(change.detection_seconds)}.`),
   }[reason];
   const waited = change.unavailable_seconds == null
     ? 'It is not known how long writes waited.' : `Writes waited ${duration(change.unavailable_seconds)}.`;

@@ -38,7 +38,7 @@ function advice({ status, detail, members, reachable, majority }) {
   if (lacksStandbys(detail)) return [['Start the standby, or run ', code('ALTER SYSTEM RESET synchronous_standby_names'), '.']];
   if (reachable < members) {
     return [['Start each node that is down; its journal says why it ended. If its data is lost, run ',
-      code("SELECT ha.replace_member('NAME')"), '. A node with a list of peers replaces itself.']];
+      code("SELECT ha.replace_member('NAME')"), '. With ', code('cluster.peers'), ', a node that starts without data does that by itself.']];
   }
   return [members < 3 ? 'A cluster needs three voters to survive a failure.' : 'The page Backups shows the archive and the subscriptions.'];
 }
