@@ -27,6 +27,8 @@ class HaltTest {
             for (var member : members.running()) {
                 clientOf(member).put("key", "before");
             }
+            // A follower may acknowledge its put before the leader has applied it.
+            assertThat(clientOf(broken).get("key")).isEqualTo("before");
             var digest = broken.digest();
             broken.faults().failWrites();
             var command = clientOf(broken).newPut("key", "after");
@@ -67,7 +69,10 @@ class HaltTest {
         try (var members = ThreeMembers.started(root)) {
             var leader = members.awaitLeader();
             var broken = members.followersOf(leader).getFirst();
-            clientOf(broken).put("key", "before");
+            for (var member : members.running()) {
+                clientOf(member).put("key", "before");
+            }
+            assertThat(clientOf(broken).get("key")).isEqualTo("before");
             broken.faults().failWrites();
 
             var answer =
