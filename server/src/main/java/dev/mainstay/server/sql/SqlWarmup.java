@@ -57,6 +57,11 @@ final class SqlWarmup {
                     public boolean isCounted() {
                         return false;
                     }
+
+                    @Override
+                    public boolean isListed() {
+                        return false;
+                    }
                 };
         try (var session = new InternalSession(sessions, client, Map.of("ha.read_mode", "local"))) {
             STATEMENTS.forEach(session::query);

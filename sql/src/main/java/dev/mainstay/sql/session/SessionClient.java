@@ -51,6 +51,12 @@ public interface SessionClient {
         return !isConsole();
     }
 
+    /// Returns whether `ha.activity` lists the session, and so whether it keeps its database from
+    /// being dropped, renamed or copied. A session that is not listed must change nothing.
+    default boolean isListed() {
+        return true;
+    }
+
     /// Sends EmptyQueryResponse.
     void completeEmpty();
 

@@ -214,6 +214,9 @@ public final class SessionViews implements ServerRows {
     private static List<Map<String, @Nullable Object>> activities(Sessions sessions) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         for (var session : sessions.open()) {
+            if (!session.context().client.isListed()) {
+                continue;
+            }
             var row = row(session.activity.now());
             var client = session.context().client.isConsole() ? "console" : "client backend";
             var type = session.context().replication == null ? client : "walsender";
