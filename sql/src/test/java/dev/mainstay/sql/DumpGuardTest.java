@@ -15,8 +15,15 @@ class DumpGuardTest {
     private static final String MEMBERSHIPS =
             "SELECT ur.rolname AS role, um.rolname AS member, 1 FROM pg_authid ur, pg_authid um";
 
-    private final MemoryServer server =
-            new MemoryServer(new MemoryReplica().newTransactionManager());
+    private static final String TABLES =
+            "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, 1"
+                    + " FROM pg_class c";
+    private static final String VALID_INDEXES =
+            "select string_agg(relname, ',' order by relname) from pg_index join pg_class c"
+                    + " on c.oid = indexrelid where indisvalid and indexrelid >= 16384";
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final MemoryServer server = new MemoryServer(replica.newTransactionManager());
 
     @AfterEach
     void close() {
@@ -130,10 +137,7 @@ class DumpGuardTest {
             assertThat(client.ask(session, "reindex index concurrently kept")).contains("23505");
             assertThat(client.ask(session, valid)).startsWith("0");
             client.ask(session, "begin");
-            client.ask(
-                    session,
-                    "SELECT c.tableoid, c.oid, c.relname, c.relnamespace, c.relkind, c.reltype, 1"
-                            + " FROM pg_class c");
+            client.ask(session, TABLES);
             // The leftover of the REINDEX is the third index.
             assertThat(client.ask(session, valid)).startsWith("2");
             assertThat(ask(valid)).startsWith("0");
@@ -141,6 +145,37 @@ class DumpGuardTest {
         }
         ask("drop index kept_ccnew; delete from t where s = 'A'; reindex table t");
         assertThat(ask(valid)).startsWith("2");
+    }
+
+    @Test
+    void anIndexWhoseRebuildFailedInFormat3_isDumped_butNoUnfinishedOne() {
+        replica.setFormat(3);
+        var function = "create or replace function f(text) returns text immutable return ";
+        ask(function + "$1; create table t (s text); insert into t values ('a'), ('A')");
+        ask("create unique index kept on t (f(s))");
+        ask(function + "lower($1)");
+        try (var dump = server.connect()) {
+            assertThat(dump.ask("create unique index concurrently failed on t (lower(s))"))
+                    .contains("23505");
+            replica.setFormat(4);
+            assertThat(dump.ask(VALID_INDEXES)).doesNotContain("kept");
+            dump.ask("begin");
+            dump.ask(TABLES);
+            assertThat(dump.ask(VALID_INDEXES)).contains("kept").doesNotContain("failed");
+        }
+    }
+
+    @Test
+    void anIndexThatIsRebuiltAfterTheSnapshot_isDumped() {
+        ask("create table t (s text); create index a on t (s); create index b on t (lower(s))");
+        try (var dump = server.connect()) {
+            dump.ask("begin isolation level repeatable read read only");
+            dump.ask(TABLES);
+            ask("reindex index a");
+            ask("reindex index concurrently b");
+            dump.ask("lock table t in access share mode");
+            assertThat(dump.ask(VALID_INDEXES)).startsWith("a,b");
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.mainstay.sql.kind.Copyable;
 import dev.mainstay.sql.type.Collator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,8 @@ public record Index(
         boolean awaitsReindex)
         implements IndexBuilder.With {
 
+    private static final Pattern COPY = Pattern.compile("_cc(new|old)\\d*$");
+
     public Index {
         parts = List.copyOf(parts);
         included = List.copyOf(included);
@@ -69,6 +72,15 @@ public record Index(
     /// other method has an entry for each token of a row.
     public boolean isBtree() {
         return method.equals("btree");
+    }
+
+    /// Returns whether this is the copy that REINDEX CONCURRENTLY builds, before or after the swap.
+    public boolean isCopy() {
+        return !isValid && isNameOfCopy(name);
+    }
+
+    public static boolean isNameOfCopy(String name) {
+        return COPY.matcher(name).find();
     }
 
     public boolean isExclusion() {

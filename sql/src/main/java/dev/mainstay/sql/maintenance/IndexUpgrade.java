@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +52,6 @@ public final class IndexUpgrade {
     /// While DDL goes on and nothing is left to do, [#isNeeded] visits so many relations a call on
     /// average. It is called each second.
     private static final int RELATIONS_PER_CALL = 1_000;
-
-    /// The name of the copy that REINDEX CONCURRENTLY builds, before and after the swap.
-    private static final Pattern COPY = Pattern.compile("_cc(new|old)\\d*$");
 
     private final TransactionManager transactions;
     private final Sessions sessions;
@@ -144,7 +140,7 @@ public final class IndexUpgrade {
                         index.isValid()
                                 ? allowsRecords && index.mayHaveStaleEntries()
                                 : index.isReady()
-                                        && !isCopy(index)
+                                        && !index.isCopy()
                                         && KeyVersions.hasFaultyKeys(index, catalog);
                 if (isOld && !found.contains(index)) {
                     found.add(index);
@@ -159,14 +155,10 @@ public final class IndexUpgrade {
         return failure != null && failure.isFinal;
     }
 
-    private static boolean isCopy(Index index) {
-        return !index.isValid() && COPY.matcher(index.name()).find();
-    }
-
     /// Returns the invalid copies that an interrupted rebuild of an index without records has left.
     private static List<Index> leftCopies(Relation table) {
         return table.indexes().stream()
-                .filter(IndexUpgrade::isCopy)
+                .filter(Index::isCopy)
                 .filter(copy ->
                         table.indexes().stream()
                                 .anyMatch(index ->
@@ -232,7 +224,7 @@ public final class IndexUpgrade {
     private static SqlException describe(String outcome, SqlException error, Index index) {
         var message = String.valueOf(error.getMessage());
         var named = error.fields().constraint();
-        if (named != null && COPY.matcher(named).find()) {
+        if (named != null && Index.isNameOfCopy(named)) {
             message = message.replace(named, index.name());
         }
         var detail = error.fields().detail();
@@ -250,7 +242,7 @@ public final class IndexUpgrade {
     private @Nullable SqlException upgrade(
             CatalogSnapshot catalog, Index index, Consumer<String> report) {
         var name = name(catalog, index);
-        if (isCopy(index)) {
+        if (index.isCopy()) {
             drop(catalog, index);
             report.accept(" was left by a rebuild that did not finish, and is dropped");
             return null;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.Constraint;
 import dev.mainstay.sql.catalog.Index;
 import dev.mainstay.sql.catalog.Index.Part;
 import dev.mainstay.sql.catalog.InheritanceTree;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.function.BuiltInOperators;
@@ -70,12 +71,18 @@ final class IndexTables {
     }
 
     /// pg_dump leaves out an invalid index and its constraint, which is right only for the leftover
-    /// of a concurrent build or drop. Release 0.3 did not store why an index is invalid.
+    /// of a concurrent build or drop. Before format 4 the catalog does not say why an index is
+    /// invalid, so an index of that time is dumped if a failed rebuild can be the reason.
     private static boolean isDumpedAlthoughInvalid(
             SystemScan request, Relation table, Index index) {
-        return !table.isPartitioned()
-                && (index.awaitsReindex() || table.constraintOf(index) != null)
-                && request.env().isDumping();
+        if (table.isPartitioned() || !request.env().isDumping()) {
+            return false;
+        }
+        boolean isOld =
+                index.mayHaveStaleEntries() || KeyVersions.isOutdated(index, request.catalog());
+        return index.awaitsReindex()
+                || table.constraintOf(index) != null
+                || (isOld && index.isReady() && !index.isCopy());
     }
 
     private static int option(Part part) {
