@@ -280,6 +280,23 @@ class ForkedTimelinesTest implements RecoveryProgress {
     }
 
     @Test
+    void aReader_ofATimelineWithoutHistory_noticesARestoreOfItsPredecessor() throws IOException {
+        east.commitAndShip('b');
+        var west = kept(east.copy());
+        var restored = kept(east.copy());
+        west.promoteWithoutHistory();
+        var last = west.commitAndShip('c');
+        west.backUp();
+        restored.restore(9, false);
+        restored.commitAndShip('d');
+
+        try (var reader = follow(west, "")) {
+            assertThatThrownBy(() -> reader.readAfter(new LogIndex(last.index()), 1))
+                    .hasMessageContaining("goes on as a new cluster");
+        }
+    }
+
+    @Test
     void aReader_goesOnAtTheFork_andStaysThereWhenTheOldPrimaryReturns() throws IOException {
         var fork = east.commit('b');
         var west = kept(east.copy());

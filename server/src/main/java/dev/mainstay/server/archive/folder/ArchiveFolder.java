@@ -90,6 +90,10 @@ public final class ArchiveFolder {
     }
 
     public long clusterId() {
+        return clusterIdOf(name);
+    }
+
+    static long clusterIdOf(String name) {
         return HexFormat.fromHexDigitsToLong(name, 0, 16);
     }
 

@@ -5,6 +5,8 @@ import dev.mainstay.server.archive.folder.FolderListing.IdleMark;
 import dev.mainstay.server.archive.folder.TimelineHistory.Parent;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -113,6 +115,20 @@ public record ArchivedTimeline(
 
     public boolean hasClusterOf(ArchivedTimeline other) {
         return folder.clusterId() == other.folder.clusterId();
+    }
+
+    /// Returns whether two timelines, their parents or their roots have a cluster in common. The
+    /// roots alone would not do: they differ below a timeline that names no parent, because 0.3 has
+    /// written it or its history is lost.
+    boolean mayHaveDatabaseOf(ArchivedTimeline other) {
+        return !Collections.disjoint(knownClusters(), other.knownClusters());
+    }
+
+    private List<Long> knownClusters() {
+        var parent = parent();
+        return Stream.of(name(), parent == null ? name() : parent.name(), root())
+                .map(ArchiveFolder::clusterIdOf)
+                .toList();
     }
 
     /// Returns whether `other` existed when this timeline began.

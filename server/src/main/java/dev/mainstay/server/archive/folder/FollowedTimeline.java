@@ -57,8 +57,7 @@ public record FollowedTimeline(TimelineTree tree, ArchivedTimeline timeline) {
                         other.hasClusterOf(timeline)
                                 ? counts(other, timeline)
                                 : !other.folder().isTrial())
-                .filter(other ->
-                        other.hasClusterOf(timeline) || other.root().equals(timeline.root()))
+                .filter(timeline::mayHaveDatabaseOf)
                 .filter(other -> !tree.supersedes(timeline, other))
                 .toList();
     }
@@ -83,7 +82,9 @@ public record FollowedTimeline(TimelineTree tree, ArchivedTimeline timeline) {
             boolean isAhead =
                     rival.untilMicros()
                             > timeline.untilMicros() + TimeUnit.MICROSECONDS.convert(silence);
-            if (hasEndedBefore || isAhead || tree.supersedes(rival, timeline)) {
+            // This holds without the clocks, one of which may have been wrong.
+            boolean hasTakenOver = rival.beganAfter(timeline) && !rival.ranBeside(timeline);
+            if (hasEndedBefore || isAhead || hasTakenOver) {
                 throw new IOException(
                         rival.hasClusterOf(timeline)
                                 ? "the cluster now archives into another timeline. To go on: mainstay site follow %s#%s"
