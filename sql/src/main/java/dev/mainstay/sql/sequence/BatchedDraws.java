@@ -23,13 +23,13 @@ final class BatchedDraws {
     private final SequenceAllocator allocator;
 
     /// At most one for each sequence.
-    private final List<Supply> supplies = new ArrayList<>(0);
+    private final List<HeldValues> holdings = new ArrayList<>(0);
 
     /// The batch whose work is running.
     private @Nullable Batch active;
 
     /// The values of one sequence that a batch holds.
-    private static final class Supply {
+    private static final class HeldValues {
 
         private final Batch batch;
         private final SequenceDefinition sequence;
@@ -37,7 +37,7 @@ final class BatchedDraws {
         private int left;
         private long drawn;
 
-        Supply(Batch batch, SequenceDefinition sequence) {
+        HeldValues(Batch batch, SequenceDefinition sequence) {
             this.batch = batch;
             this.sequence = sequence;
         }
@@ -72,9 +72,9 @@ final class BatchedDraws {
 
         @Override
         public void close() {
-            for (int i = supplies.size() - 1; i >= 0; i--) {
-                if (equals(supplies.get(i).batch)) {
-                    giveBack(supplies.get(i));
+            for (int i = holdings.size() - 1; i >= 0; i--) {
+                if (equals(holdings.get(i).batch)) {
+                    giveBack(holdings.get(i));
                 }
             }
         }
@@ -90,46 +90,44 @@ final class BatchedDraws {
 
     long next(Relation relation, DryRun dryRun) {
         var sequence = SequenceDefinition.of(relation);
-        var supply = supplyOf(sequence);
+        var held = heldByActiveBatch(sequence);
         var predicted = dryRun.takeDrawn(sequence);
-        if (supply == null) {
+        if (held == null) {
             return predicted != null ? predicted : allocator.next(sequence);
         }
-        long earlier = supply.drawn++;
+        long earlier = held.drawn++;
         if (predicted != null) {
             return predicted;
         }
-        if (supply.left == 0) {
-            if (earlier < SINGLE_DRAWS
-                    || !allocator.hasRemoteRanges()
-                    || !supply.batch.isAllowed()) {
+        if (held.left == 0) {
+            if (earlier < SINGLE_DRAWS || !allocator.hasRemoteRanges() || !held.batch.isAllowed()) {
                 return allocator.next(sequence);
             }
-            supply.range = allocator.nextRange(sequence, (int) Math.min(earlier, RANGE_MAX));
-            supply.left = supply.range.count();
+            held.range = allocator.nextRange(sequence, (int) Math.min(earlier, RANGE_MAX));
+            held.left = held.range.count();
         }
-        int steps = supply.range.count() - supply.left--;
-        return supply.range.first() + steps * sequence.definition().increment();
+        int steps = held.range.count() - held.left--;
+        return held.range.first() + steps * sequence.definition().increment();
     }
 
-    /// Returns the supply of the running batch, or null if none runs.
-    private @Nullable Supply supplyOf(SequenceDefinition sequence) {
-        var supply = find(sequence.storage());
-        if (supply != null && supply.batch.equals(active) && supply.sequence.equals(sequence)) {
-            return supply;
+    /// Returns what the running batch holds, or null if none runs.
+    private @Nullable HeldValues heldByActiveBatch(SequenceDefinition sequence) {
+        var held = find(sequence.storage());
+        if (held != null && held.batch.equals(active) && held.sequence.equals(sequence)) {
+            return held;
         }
         giveBack(sequence.storage());
         if (active == null) {
             return null;
         }
-        supplies.add(new Supply(active, sequence));
-        return supplies.getLast();
+        holdings.add(new HeldValues(active, sequence));
+        return holdings.getLast();
     }
 
-    private @Nullable Supply find(int storage) {
-        for (var supply : supplies) {
-            if (supply.sequence.storage() == storage) {
-                return supply;
+    private @Nullable HeldValues find(int storage) {
+        for (var held : holdings) {
+            if (held.sequence.storage() == storage) {
+                return held;
             }
         }
         return null;
@@ -137,16 +135,16 @@ final class BatchedDraws {
 
     /// Gives back the values that a batch holds of the sequence with this storage number.
     void giveBack(int storage) {
-        var supply = find(storage);
-        if (supply != null) {
-            giveBack(supply);
+        var held = find(storage);
+        if (held != null) {
+            giveBack(held);
         }
     }
 
-    private void giveBack(Supply supply) {
-        supplies.remove(supply);
-        if (supply.left > 0) {
-            allocator.giveBack(supply.sequence, supply.range, supply.left);
+    private void giveBack(HeldValues held) {
+        holdings.remove(held);
+        if (held.left > 0) {
+            allocator.giveBack(held.sequence, held.range, held.left);
         }
     }
 }

@@ -77,7 +77,7 @@ final class ModifiedRows implements Rows {
     private Rows openInput() {
         var rows = execution.open(plan.input());
         if (plan.command() == Query.Command.INSERT && transaction.prefetch.isUseful()) {
-            rows = new InsertInput(rows, plan, execution);
+            rows = new BatchDrawingRows(rows, plan, execution);
         }
         if (plan.conflict() == null || !execution.prefetchesLocks()) {
             return rows;

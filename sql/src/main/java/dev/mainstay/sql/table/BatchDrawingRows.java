@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The input of an INSERT whose sequence values come from a remote leader. It draws them in a
 /// batch.
-final class InsertInput implements Rows {
+final class BatchDrawingRows implements Rows {
 
     private final Rows input;
     private final Sequences.Batch draws;
 
-    InsertInput(Rows input, Plan.Modify insert, Execution execution) {
+    BatchDrawingRows(Rows input, Plan.Modify insert, Execution execution) {
         this.input = input;
         draws =
                 execution
