@@ -209,14 +209,14 @@ final class Servers implements AutoCloseable {
         return isOpen ? Verdict.OPEN : Verdict.DIFFERENT;
     }
 
-    /// Runs a statement under EXPLAIN ANALYZE in both servers, for two seconds at most.
+    /// Runs a statement under EXPLAIN ANALYZE in both servers. Only PostgreSQL gets a short
+    /// timeout: a timeout counts as much work, and a cold node needs seconds on a busy machine.
     Outcome explain(String sql) {
-        var statement =
-                Statement.command(
-                        "set local statement_timeout = '2s'; explain (analyze, costs off, timing"
-                                + " off, summary off) "
-                                + sql);
-        return new Outcome(Verdict.OPEN, run(postgres, statement), run(mainstay, statement));
+        var explain = "explain (analyze, costs off, timing off, summary off) " + sql;
+        return new Outcome(
+                Verdict.OPEN,
+                run(postgres, Statement.command("set local statement_timeout = '2s'; " + explain)),
+                run(mainstay, Statement.command(explain)));
     }
 
     /// PostgreSQL 15 keeps a plan's policies after a role's memberships or attributes have changed.
