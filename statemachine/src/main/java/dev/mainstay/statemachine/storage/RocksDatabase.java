@@ -9,6 +9,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
@@ -20,6 +21,14 @@ import org.rocksdb.WriteOptions;
 /// Every native call happens while the caller has entered [#lifetime], directly or through a
 /// snapshot or cursor.
 final class RocksDatabase {
+
+    /// [#sizeOf] looks at no rows if it would count each with at most this size.
+    private static final int SMALL_ROW_BYTES = 100;
+
+    private static final int SAMPLED_ROWS = 8;
+
+    /// The most tombstones and hidden versions that the search for a sampled row passes.
+    private static final int SAMPLED_SKIPS_MAX = 64;
 
     private final RocksOptions options;
     private final Runnable onFreed;
@@ -109,13 +118,41 @@ final class RocksDatabase {
         lifetime.enter();
         try (var begin = new Slice(from);
                 var end = new Slice(to)) {
-            return rocks.getApproximateSizes(
-                            handle(family),
-                            List.of(new Range(begin, end)),
-                            SizeApproximationFlag.INCLUDE_FILES,
-                            SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+            var range = new Range(begin, end);
+            long inFiles =
+                    rocks.getApproximateSizes(
+                                    handle(family),
+                                    List.of(range),
+                                    SizeApproximationFlag.INCLUDE_FILES)[0];
+            var inMemory = rocks.getApproximateMemTableStats(handle(family), range);
+            if (inMemory.size <= inMemory.count * SMALL_ROW_BYTES) {
+                return inFiles + inMemory.size;
+            }
+            long meanBytes = inMemory.size / inMemory.count;
+            return inFiles + inMemory.count * rowBytes(family, from, end, meanBytes);
         } finally {
             lifetime.leave();
+        }
+    }
+
+    /// Returns the size of the largest of a range's first rows in the memtables, but at most
+    /// `meanBytes`. RocksDB gives every range the mean size of all rows of a memtable, so a few
+    /// large values elsewhere would make the planner take a small table for a large one.
+    private long rowBytes(ColumnFamily family, byte[] from, Slice end, long meanBytes) {
+        try (var options =
+                        new ReadOptions()
+                                .setReadTier(ReadTier.MEMTABLE_TIER)
+                                .setIterateUpperBound(end)
+                                .setMaxSkippableInternalKeys(SAMPLED_SKIPS_MAX);
+                var rows = rocks.newIterator(handle(family), options)) {
+            var nothing = new byte[0];
+            long largest = SMALL_ROW_BYTES;
+            rows.seek(from);
+            for (int i = 0; i < SAMPLED_ROWS && largest < meanBytes && rows.isValid(); i++) {
+                largest = Math.max(largest, (long) rows.key(nothing) + rows.value(nothing));
+                rows.next();
+            }
+            return Math.min(largest, meanBytes);
         }
     }
 

@@ -74,6 +74,20 @@ final class RocksByteStoreTest extends ByteStoreContract {
     }
 
     @Test
+    void sizeOf_rowsInMemory_ignoresLargeValuesElsewhere() {
+        try (var batch = store.newBatch()) {
+            for (int i = 0; i < 500; i++) {
+                batch.put(ColumnFamily.CURRENT, bytes("key" + i), new byte[200]);
+            }
+            batch.put(ColumnFamily.CURRENT, bytes("large"), new byte[900_000]);
+            store.write(batch);
+        }
+
+        assertThat(store.sizeOf(ColumnFamily.CURRENT, bytes("key"), bytes("kez")))
+                .isBetween(60_000L, 300_000L);
+    }
+
+    @Test
     void peek_doesNotReadFromDisk() {
         put(store, ColumnFamily.CURRENT, "a", "1");
         put(store, ColumnFamily.CURRENT, "b", "2");
