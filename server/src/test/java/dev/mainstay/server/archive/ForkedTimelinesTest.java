@@ -297,6 +297,19 @@ class ForkedTimelinesTest implements RecoveryProgress {
     }
 
     @Test
+    void aReader_noticesARestoreThatHasNoHistory() throws IOException {
+        var last = east.commitAndShip('b');
+        var restored = kept(east.copy());
+        restored.restoreWithoutHistory(9);
+        restored.commitAndShip('c');
+
+        try (var reader = follow(east, "")) {
+            assertThatThrownBy(() -> reader.readAfter(new LogIndex(last.index()), 1))
+                    .hasMessageContaining("goes on as a new cluster");
+        }
+    }
+
+    @Test
     void aReader_goesOnAtTheFork_andStaysThereWhenTheOldPrimaryReturns() throws IOException {
         var fork = east.commit('b');
         var west = kept(east.copy());

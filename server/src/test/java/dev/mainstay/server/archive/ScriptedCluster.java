@@ -116,6 +116,12 @@ final class ScriptedCluster implements AutoCloseable {
         record(parent);
     }
 
+    /// Begins a timeline as a restored cluster of release 0.3 does.
+    void restoreWithoutHistory(long id) throws IOException {
+        commit('+');
+        begin(id, "");
+    }
+
     /// Begins a timeline as a promoted standby of release 0.3 does.
     void promoteWithoutHistory() throws IOException {
         commit('+');

@@ -117,11 +117,13 @@ public record ArchivedTimeline(
         return folder.clusterId() == other.folder.clusterId();
     }
 
-    /// Returns whether two timelines, their parents or their roots have a cluster in common. The
-    /// roots alone would not do: they differ below a timeline that names no parent, because 0.3 has
-    /// written it or its history is lost.
-    boolean mayHaveDatabaseOf(ArchivedTimeline other) {
-        return !Collections.disjoint(knownClusters(), other.knownClusters());
+    /// Returns whether this timeline may hold the same database as `other`. It may if the two,
+    /// their parents or their roots have a cluster in common. The roots alone would not do: they
+    /// differ below a timeline that names no parent, because 0.3 has written it or its history is
+    /// lost. Such a timeline may also be a restore of any timeline that had ended when it began.
+    boolean mayShareDatabaseWith(ArchivedTimeline other) {
+        return !Collections.disjoint(knownClusters(), other.knownClusters())
+                || (!history.isRecorded() && beganAfterEndOf(other));
     }
 
     private List<Long> knownClusters() {
@@ -137,6 +139,11 @@ public record ArchivedTimeline(
                 ? history.earlier().containsKey(other.name())
                 : folder.createdMicros() > other.folder.createdMicros()
                         && !other.history.earlier().containsKey(name());
+    }
+
+    /// Returns whether the cluster of `other` had stopped or given way when this timeline began.
+    boolean beganAfterEndOf(ArchivedTimeline other) {
+        return beganAfter(other) && !ranBeside(other);
     }
 
     /// Returns whether this timeline goes on where `other` ends, as far as positions can tell. That

@@ -57,7 +57,7 @@ public record FollowedTimeline(TimelineTree tree, ArchivedTimeline timeline) {
                         other.hasClusterOf(timeline)
                                 ? counts(other, timeline)
                                 : !other.folder().isTrial())
-                .filter(timeline::mayHaveDatabaseOf)
+                .filter(other -> other.mayShareDatabaseWith(timeline))
                 .filter(other -> !tree.supersedes(timeline, other))
                 .toList();
     }
@@ -82,9 +82,8 @@ public record FollowedTimeline(TimelineTree tree, ArchivedTimeline timeline) {
             boolean isAhead =
                     rival.untilMicros()
                             > timeline.untilMicros() + TimeUnit.MICROSECONDS.convert(silence);
-            // This holds without the clocks, one of which may have been wrong.
-            boolean hasTakenOver = rival.beganAfter(timeline) && !rival.ranBeside(timeline);
-            if (hasEndedBefore || isAhead || hasTakenOver) {
+            // The last condition holds without the clocks, one of which may have been wrong.
+            if (hasEndedBefore || isAhead || rival.beganAfterEndOf(timeline)) {
                 throw new IOException(
                         rival.hasClusterOf(timeline)
                                 ? "the cluster now archives into another timeline. To go on: mainstay site follow %s#%s"

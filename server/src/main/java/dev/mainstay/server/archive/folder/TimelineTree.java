@@ -89,7 +89,7 @@ public final class TimelineTree {
 
     /// Returns whether the cluster of `later` has taken over from that of `earlier`.
     public boolean supersedes(ArchivedTimeline later, ArchivedTimeline earlier) {
-        return later.beganAfter(earlier) && !later.ranBeside(earlier) && areRelated(later, earlier);
+        return later.beganAfterEndOf(earlier) && areRelated(later, earlier);
     }
 
     /// Returns those of `some` that none of the others supersedes.
