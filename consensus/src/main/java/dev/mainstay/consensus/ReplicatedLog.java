@@ -91,6 +91,11 @@ public interface ReplicatedLog extends AutoCloseable {
 
     MemberStatus status();
 
+    /// Returns this member's condition. Cheap, and never waits for a lock or the disk.
+    default LogCondition condition() {
+        return LogCondition.PROMPT;
+    }
+
     /// Returns null on a Raft member.
     default @Nullable PullStatus pullStatus() {
         return null;

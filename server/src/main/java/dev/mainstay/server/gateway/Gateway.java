@@ -152,6 +152,10 @@ public interface Gateway {
 
     Members members();
 
+    default MemberConditions conditions() {
+        return MemberConditions.NONE;
+    }
+
     /// Returns the cluster's time, by which commits are stamped.
     default ClusterClock clock() {
         return ClusterClock.ofSystem(() -> 0);

@@ -1,0 +1,22 @@
+package dev.mainstay.server.gateway;
+
+import dev.mainstay.consensus.MemberId;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// What this node knows about the condition of each member, itself included. No method blocks.
+public interface MemberConditions {
+
+    /// The conditions on a node that has no other members.
+    MemberConditions NONE = new MemberConditions() {};
+
+    /// Returns whether `member` is clearly worse than a majority of the voters, so that clients
+    /// should use another node. This is a hint that is seconds old, and proves nothing.
+    default boolean isImpaired(MemberId member) {
+        return false;
+    }
+
+    /// Adds a check of this node, which runs every second and must not block. It returns warnings
+    /// that `ha.health` shows on every member, each after this node's name.
+    default void addCheck(Supplier<List<String>> warnings) {}
+}
