@@ -7,6 +7,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -91,6 +92,10 @@ final class ApplyBridge extends BaseStateMachine {
 
     private final StateMachine machine;
     private final Events events;
+    private final ApplyTimer timer = new ApplyTimer(System::nanoTime);
+
+    /// Null until the first entry is applied. Written by the apply thread.
+    private volatile @Nullable RaftLog raftLog;
 
     /// The durable position of the state. Written by the starting thread and the apply thread, read
     /// by Ratis' other threads.
@@ -165,11 +170,13 @@ final class ApplyBridge extends BaseStateMachine {
         if (request != null) {
             events.committed(request);
         }
+        var source = beginEntry();
         apply(log);
         if (request != null) {
             events.applied(request);
         }
         updateLastAppliedTermIndex(log.getTerm(), log.getIndex());
+        timer.end(source.getLastCommittedIndex() > log.getIndex());
         announceReady();
         // Each member learns verdicts from its own apply. A reply would stay in every member's
         // retry cache.
@@ -193,10 +200,37 @@ final class ApplyBridge extends BaseStateMachine {
     public void notifyTermIndexUpdated(long term, long index) {
         // Ratis does not apply configuration and metadata entries. A new leader's commit index
         // points at such an entry, and strict reads wait for it.
+        var source = beginEntry();
         updateLastAppliedTermIndex(term, index);
         machine.advancedTo(new LogPosition(term, new LogIndex(index)));
         events.entryApplied(0);
+        timer.end(source.getLastCommittedIndex() > index);
         announceReady();
+    }
+
+    /// Starts timing an entry, and returns the log, which Ratis opens only after [#initialize].
+    private RaftLog beginEntry() {
+        timer.begin();
+        var log = raftLog;
+        if (log == null) {
+            try {
+                log = getServer().join().getDivision(getGroupId()).getRaftLog();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            raftLog = log;
+        }
+        return log;
+    }
+
+    /// Estimates how long this member needs to apply the committed entries that it has. An apply
+    /// that hangs counts with its age. Any thread; takes no lock.
+    long applyMillis() {
+        var log = raftLog;
+        return log == null
+                ? 0
+                : timer.millisFor(
+                        log.getLastCommittedIndex() - getLastAppliedTermIndex().getIndex());
     }
 
     /// Only reports the durable position to Ratis, since a flush here would block apply.
@@ -238,6 +272,7 @@ final class ApplyBridge extends BaseStateMachine {
 
     @Override
     public void reinitialize() {
+        timer.cancel();
         try {
             machine.install();
             events.installed();
