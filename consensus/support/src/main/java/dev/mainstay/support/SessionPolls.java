@@ -26,7 +26,21 @@ public final class SessionPolls {
         void run(long nanos) throws E;
     }
 
+    /// A wait with a timeout, which returns whether it has succeeded.
+    public interface Attempt {
+        boolean run(long nanos) throws InterruptedException;
+    }
+
     private SessionPolls() {}
+
+    /// Runs a wait with a timeout of `nanos`, or with a longer one, and returns its result.
+    public static boolean call(long nanos, Attempt attempt) throws InterruptedException {
+        try {
+            return attempt.run(stretch(nanos, PAUSING.incrementAndGet()));
+        } finally {
+            PAUSING.decrementAndGet();
+        }
+    }
 
     /// Runs a wait with a timeout of `nanos`, or with a longer one.
     public static <E extends Exception> void pause(long nanos, Pause<E> pause) throws E {

@@ -58,6 +58,17 @@ public final class Interrupts {
         return before;
     }
 
+    /// Runs work that [#check] must not abort, like PostgreSQL's `HOLD_INTERRUPTS`. A pending
+    /// interrupt takes effect at the first check afterwards.
+    public static void hold(Runnable work) {
+        var handler = setHandler(null);
+        try {
+            work.run();
+        } finally {
+            setHandler(handler);
+        }
+    }
+
     /// Makes every [#check] run its thread's handler, until [#lower] is called as often.
     public static void raise() {
         PENDING.incrementAndGet();

@@ -2,9 +2,9 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.service.SessionServices;
-import dev.mainstay.sql.service.WaitEvent;
 import dev.mainstay.sql.type.Formats;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.service;
 
+import dev.mainstay.sql.error.WaitEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

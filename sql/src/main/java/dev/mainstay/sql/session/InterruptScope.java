@@ -3,9 +3,11 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.catalog.CatalogCache;
 import dev.mainstay.sql.catalog.CatalogReads;
 import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.error.ClusterWait;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.memory.DeepSize;
 import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.memory.NodeHeap;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the work for a client's message so that any [Interrupts#check] can abort it: for a cancel
 /// request, for `statement_timeout`, or because the node needs its memory. Used by the session's
 /// thread, except for the methods of [HeapUser.Owner].
-public final class InterruptScope implements HeapUser.Owner {
+public final class InterruptScope implements HeapUser.Owner, ClusterWait.Waiter {
 
     private static final int MEASURED_OBJECTS_MAX = 1_000_000;
 
@@ -53,6 +55,7 @@ public final class InterruptScope implements HeapUser.Owner {
     void run(Runnable work) {
         heap.begin();
         var outer = Interrupts.setHandler(handler);
+        var outerWaiter = ClusterWait.setWaiter(this);
         var outerFiles = TempFileQuota.setCurrent(files);
         try {
             work.run();
@@ -60,6 +63,7 @@ public final class InterruptScope implements HeapUser.Owner {
             throw SqlException.of(e);
         } finally {
             Interrupts.setHandler(outer);
+            ClusterWait.setWaiter(outerWaiter);
             TempFileQuota.setCurrent(outerFiles);
             held.clear();
         }
@@ -138,6 +142,13 @@ public final class InterruptScope implements HeapUser.Owner {
     /// choice of a victim: memory that is not found is charged by allocation.
     void hold(Object root) {
         held.add(root);
+    }
+
+    @Override
+    public @Nullable WaitEvent show(@Nullable WaitEvent event) {
+        var before = context.waitEvent;
+        context.waitEvent = event;
+        return before;
     }
 
     private void handleInterrupts() {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.service.Backends.Activity;
-import dev.mainstay.sql.service.WaitEvent;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.spill.TempDirectory;
@@ -506,8 +507,10 @@ public final class Transaction {
 
     /// Releases the locks, closes the snapshots and deletes the temporary files.
     void end() {
-        locks.release();
-        number.end();
+        Interrupts.hold(() -> {
+            locks.release();
+            number.end();
+        });
         privateRanges.end();
         snapshots.close();
         buffer.close();

@@ -6,9 +6,9 @@ import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.error.WaitEvent;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.CallSite;
-import dev.mainstay.sql.service.WaitEvent;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.time.Timestamps;
 import dev.mainstay.support.Deadline;
