@@ -1,6 +1,7 @@
 package dev.mainstay.consensus;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,13 @@ public final class EntryFiles implements EntrySource {
         this.segmentBytes = segmentBytes;
         Files.createDirectories(directory);
         EntryFile.in(directory).forEach(segment -> segments.put(segment.first(), segment));
+        if (!segments.isEmpty()) {
+            // A killed process may only have written its last entries, which are applied next.
+            try (var last = FileChannel.open(segments.lastEntry().getValue().path())) {
+                last.force(false);
+            }
+            DurableFiles.syncDirectory(directory);
+        }
     }
 
     /// Returns the last index, or [LogIndex#NONE] if there are no files.

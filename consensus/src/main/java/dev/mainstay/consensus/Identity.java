@@ -22,6 +22,13 @@ public final class Identity {
     /// This file exists on a node that is no Raft member, and says whom the node follows.
     public static final String FOLLOW_FILE = "follow";
 
+    /// This file says how far a Raft member has applied its log. Releases up to 0.4 do not update
+    /// the file, but delete every name that begins with `db.`, so it is never out of date.
+    public static final String APPLIED_FILE = "db.applied";
+
+    /// The copy of [#APPLIED_FILE] that survives a loss of power.
+    public static final String SYNCED_APPLIED_FILE = APPLIED_FILE + ".synced";
+
     private static final String FILE = "identity";
 
     /// This file exists once the group has removed the member. Its text is for the operator.

@@ -80,6 +80,15 @@ public interface ReplicatedLog extends AutoCloseable {
         return status().committed();
     }
 
+    /// Waits until the state is as new as before this member's restart, apart from the
+    /// [#replayGap]. This needs no other member. No client may read the state earlier.
+    default void awaitReplay() throws CannotStartException {}
+
+    /// Returns what the state may still lack after [#awaitReplay]. Never blocks.
+    default ReplayGap replayGap() {
+        return ReplayGap.NONE;
+    }
+
     /// Returns the committed entries that this member still has in its own log.
     EntrySource entries();
 

@@ -216,7 +216,7 @@ public final class Node implements AutoCloseable {
     /// Opens the gRPC port, and returns the access rules and TLS for the HTTP port.
     private HttpPort.Security openGrpc() throws IOException {
         var scratch = config.directory().resolve("outgoing");
-        var snapshot = new EtcdSnapshot(core.machine::store, identity.group(), scratch);
+        var snapshot = new EtcdSnapshot(core.incomplete::forBackup, identity.group(), scratch);
         var etcd =
                 new EtcdServices(
                         gateway,
@@ -256,7 +256,10 @@ public final class Node implements AutoCloseable {
                         List.of(
                                 new AdminService(gateway, machine.appliedIndex()).bindService(),
                                 etcd.unlessDiverged(
-                                        new BackupService(machine::store, identity.group(), scratch)
+                                        new BackupService(
+                                                        core.incomplete::forBackup,
+                                                        identity.group(),
+                                                        scratch)
                                                 .definition()),
                                 new JoinService(gateway, config.directory()).definition(),
                                 new HealthStatusManager().getHealthService().bindService(),

@@ -72,6 +72,7 @@ final class NodeReplication {
     final ClockComparison clocks;
     final ReplicatedLog log;
     final LocalSource source;
+    final IncompleteState incomplete;
     final CopyWatch copies = new CopyWatch();
     private final SiteService sites;
     private final SiteNode site;
@@ -118,7 +119,6 @@ final class NodeReplication {
                         config.raft().checkpointRateBytes(),
                         threads.eventLoop(),
                         holds);
-        LOG.info("consistent recovery state reached at {}", machine.store().position());
         checkFormat();
         exposure = ExposureCheck.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
@@ -131,6 +131,8 @@ final class NodeReplication {
                                 settings, identity, machine, gateway.listener(), links, clocks)
                         : openPulledLog(settings, following);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
+        incomplete = new IncompleteState(log, machine::store);
+        finishReplay();
         source = new LocalSource(gateway, log, identity, config.raft().electionTimeout());
         site = new SiteNode(config, gateway, log, source, links::channel, restart);
         sites = new SiteService(site);
@@ -142,6 +144,15 @@ final class NodeReplication {
         if (log instanceof PulledLog pulled) {
             pulled.start();
         }
+    }
+
+    /// Waits for the replay. Only the Raft port is open yet, so no client sees an older state.
+    private void finishReplay() throws CannotStartException {
+        log.awaitReplay();
+        LOG.info("consistent recovery state reached at {}", machine.store().position());
+        exposure.recheck(config, machine.store());
+        incomplete.warnings().forEach(warning -> LOG.warn("this node {}", warning));
+        gateway.conditions().addCheck(incomplete::warnings);
     }
 
     private PulledLog openPulledLog(LogSettings settings, FollowFile file) throws IOException {

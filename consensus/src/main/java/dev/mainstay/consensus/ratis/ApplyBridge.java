@@ -51,6 +51,9 @@ final class ApplyBridge extends BaseStateMachine {
         /// lock.
         void committed(RaftClientRequest request);
 
+        /// Reports any entry before its effects become visible. Apply thread, no lock.
+        void applying(LogPosition at);
+
         /// Reports that the request's entry was applied. Apply thread, no lock.
         void applied(RaftClientRequest request);
 
@@ -185,6 +188,7 @@ final class ApplyBridge extends BaseStateMachine {
 
     private void apply(LogEntryProto log) {
         var at = new LogPosition(log.getTerm(), new LogIndex(log.getIndex()));
+        events.applying(at);
         try {
             // Copy the bytes: on followers they are in a network buffer that Ratis reuses.
             var bytes = log.getStateMachineLogEntry().getLogData().toByteArray();
@@ -201,8 +205,10 @@ final class ApplyBridge extends BaseStateMachine {
         // Ratis does not apply configuration and metadata entries. A new leader's commit index
         // points at such an entry, and strict reads wait for it.
         var source = beginEntry();
+        var at = new LogPosition(term, new LogIndex(index));
+        events.applying(at);
         updateLastAppliedTermIndex(term, index);
-        machine.advancedTo(new LogPosition(term, new LogIndex(index)));
+        machine.advancedTo(at);
         events.entryApplied(0);
         timer.end(source.getLastCommittedIndex() > index);
         announceReady();

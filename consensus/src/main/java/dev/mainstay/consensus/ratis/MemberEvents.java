@@ -3,6 +3,7 @@ package dev.mainstay.consensus.ratis;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
+import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
@@ -53,6 +54,9 @@ final class MemberEvents
 
         /// See [MainstayRpc.Hooks#makeRoom].
         void makeRoom();
+
+        /// See [ApplyBridge.Events#applying].
+        void applying(LogPosition at);
 
         ReadLeases leases();
 
@@ -155,6 +159,11 @@ final class MemberEvents
     @Override
     public void committed(RaftClientRequest request) {
         proposals.committed(request);
+    }
+
+    @Override
+    public void applying(LogPosition at) {
+        host.applying(at);
     }
 
     @Override

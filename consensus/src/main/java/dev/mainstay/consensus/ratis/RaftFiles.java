@@ -16,6 +16,8 @@ public final class RaftFiles {
     /// Deletes the log, the vote and the configuration. The member that they belonged to must never
     /// run again.
     public static void erase(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(Identity.APPLIED_FILE));
+        Files.deleteIfExists(directory.resolve(Identity.SYNCED_APPLIED_FILE));
         for (var name : List.of("raft", "vote", "configuration", "adopted", "incoming")) {
             DurableFiles.deleteTree(directory.resolve(name));
         }

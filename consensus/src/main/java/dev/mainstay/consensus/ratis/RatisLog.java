@@ -12,6 +12,7 @@ import dev.mainstay.consensus.LeaseMode;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
@@ -22,6 +23,7 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndexRounds;
+import dev.mainstay.consensus.ReplayGap;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.consensus.StateMachine;
@@ -30,6 +32,7 @@ import dev.mainstay.consensus.lease.ReadLeases;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -50,6 +53,7 @@ public final class RatisLog implements ReplicatedLog {
     private final MemberId self;
     private final LogListener listener;
     private final ServerLifecycle lifecycle;
+    private final StartupReplay replay;
     private final LeadershipTransfers transfers;
     private final MemberEvents events;
     private final Proposals proposals;
@@ -74,12 +78,14 @@ public final class RatisLog implements ReplicatedLog {
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-    private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers, EntryClock clock) {
+    private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers, EntryClock clock)
+            throws CannotStartException {
         this.plan = plan;
         this.self = plan.identity().member();
         this.listener = listener;
         var timeout = plan.settings().electionTimeout();
         var host = new Host();
+        this.replay = new StartupReplay(plan, host);
         this.lifecycle = new ServerLifecycle(plan);
         this.proposals = new Proposals(lifecycle::current, this::refusing);
         this.groupCommit = new GroupCommit("proposer", proposals, clock);
@@ -158,12 +164,23 @@ public final class RatisLog implements ReplicatedLog {
 
     private void open() throws CannotStartException {
         lifecycle.start(events);
+        replay.begin(Objects.requireNonNull(lifecycle.awaitCurrent()));
         groupCommit.start();
         health.start();
         elections.start();
         isolation.start(this);
         events.watchReplica(timer, workers);
         installs.sweepLater();
+    }
+
+    @Override
+    public void awaitReplay() throws CannotStartException {
+        replay.await(hasFailed::get);
+    }
+
+    @Override
+    public ReplayGap replayGap() {
+        return replay.gap();
     }
 
     // --- proposals and reads
@@ -420,6 +437,7 @@ public final class RatisLog implements ReplicatedLog {
         isolation.close();
         installs.close();
         lifecycle.close();
+        replay.close();
         checkpoints.close();
         groupCommit.close();
         rounds.close();
@@ -449,6 +467,11 @@ public final class RatisLog implements ReplicatedLog {
         @Override
         public void makeRoom() {
             health.makeRoom();
+        }
+
+        @Override
+        public void applying(LogPosition at) {
+            replay.applying(at);
         }
 
         @Override

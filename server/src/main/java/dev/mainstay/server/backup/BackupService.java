@@ -2,7 +2,6 @@ package dev.mainstay.server.backup;
 
 import dev.mainstay.client.proto.SnapshotRequest;
 import dev.mainstay.client.proto.SnapshotResponse;
-import dev.mainstay.statemachine.Store;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -13,7 +12,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.function.Supplier;
 
 /// The gRPC service `mainstay.v1.Backups`: streams a backup of this member's state, in etcd's
 /// snapshot messages.
@@ -31,13 +29,13 @@ public final class BackupService {
                             ProtoUtils.marshaller(SnapshotResponse.getDefaultInstance()))
                     .build();
 
-    private final Supplier<Store> store;
+    private final LiveState store;
     private final long cluster;
     private final Path scratch;
 
     /// @param scratch holds checkpoints while they are sent; on the state's disk, so that they take
     ///   almost no space
-    public BackupService(Supplier<Store> store, long cluster, Path scratch) {
+    public BackupService(LiveState store, long cluster, Path scratch) {
         this.store = store;
         this.cluster = cluster;
         this.scratch = scratch;
@@ -55,7 +53,7 @@ public final class BackupService {
                         BACKUP,
                         ServerCalls.asyncServerStreamingCall((request, answer) ->
                                 new BackupStream(
-                                                store.get(),
+                                                store,
                                                 cluster,
                                                 scratch,
                                                 (ServerCallStreamObserver<SnapshotResponse>) answer)

@@ -3,7 +3,6 @@ package dev.mainstay.server.backup;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.mainstay.client.proto.SnapshotResponse;
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.storage.StorageFailure;
 import dev.mainstay.support.BlockOutputStream;
 import io.grpc.Status;
@@ -23,7 +22,7 @@ final class BackupStream {
     private static final Logger LOG = LoggerFactory.getLogger(BackupStream.class);
     private static final int BLOB_BYTES = 1 << 18;
 
-    private final Store store;
+    private final LiveState store;
     private final long cluster;
     private final Path image;
     private final ServerCallStreamObserver<SnapshotResponse> call;
@@ -32,7 +31,7 @@ final class BackupStream {
     private final Semaphore wake = new Semaphore(0);
 
     BackupStream(
-            Store store,
+            LiveState store,
             long cluster,
             Path scratch,
             ServerCallStreamObserver<SnapshotResponse> call) {
@@ -66,7 +65,7 @@ final class BackupStream {
     }
 
     private void send() throws IOException {
-        var _ = store.writeCheckpoint(image);
+        var _ = store.get().writeCheckpoint(image);
         var header = StateImage.describe(image, cluster);
         LOG.info("sends a backup of log index {}, {} bytes", header.index(), header.bytes());
         var blobs = new Blobs(BackupFile.length(header));

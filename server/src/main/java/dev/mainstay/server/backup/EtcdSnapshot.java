@@ -3,7 +3,6 @@ package dev.mainstay.server.backup;
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.KeyValue;
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.UUID;
-import java.util.function.Supplier;
 
 /// Writes snapshots that etcd's own tools can read: the newest version of each key and the leases,
 /// in etcd's format. An extra bucket, which etcd ignores, holds the whole backup including SQL's
@@ -39,12 +37,12 @@ public final class EtcdSnapshot {
     private static final int BATCH_ROWS = 1_000;
     private static final KeyRange ALL = new KeyRange(Key.copyOf(Keyspace.KV), Keyspace.kvEnd());
 
-    private final Supplier<Store> store;
+    private final LiveState store;
     private final long cluster;
     private final Path scratch;
 
     /// @param scratch holds temporary files; on the state's disk
-    public EtcdSnapshot(Supplier<Store> store, long cluster, Path scratch) {
+    public EtcdSnapshot(LiveState store, long cluster, Path scratch) {
         this.store = store;
         this.cluster = cluster;
         this.scratch = scratch;

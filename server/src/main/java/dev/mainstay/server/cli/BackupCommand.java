@@ -75,9 +75,15 @@ final class BackupCommand implements Callable<Integer> {
             Files.deleteIfExists(part);
             try (var remote = new RemoteAdmin(endpoint, access);
                     var out = PrivateFiles.create(part)) {
-                remote.backup(new Progress(out)::take);
+                var progress = new Progress(out);
+                remote.backup((bytes, remaining) -> {
+                    // A leader that appears during the transfer adds nothing to the backup.
+                    if (out.size() == 0) {
+                        warnIfAlone(remote);
+                    }
+                    progress.take(bytes, remaining);
+                });
                 out.force(true);
-                warnIfAlone(remote);
                 return;
             } catch (CommandFailure e) {
                 failures.add(e.getMessage());
@@ -90,7 +96,8 @@ final class BackupCommand implements Callable<Integer> {
         try {
             if (remote.members().getLeader().isEmpty()) {
                 System.err.printf(
-                        "mainstay: %s has no leader: the backup may lack the newest commits%n",
+                        "mainstay: %s has no leader: the backup may lack the newest commits, and"
+                            + " after a loss of power the last second that the node had shown%n",
                         remote);
             }
         } catch (CommandFailure e) {

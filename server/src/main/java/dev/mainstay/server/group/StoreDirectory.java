@@ -1,6 +1,7 @@
 package dev.mainstay.server.group;
 
 import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.Identity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -110,7 +111,10 @@ public final class StoreDirectory {
         try (var entries = Files.list(parent)) {
             for (var entry : entries.toList()) {
                 var name = entry.getFileName().toString();
-                boolean isState = name.startsWith("db.") && !name.equals(NUMBER_FILE);
+                boolean isState =
+                        name.startsWith("db.")
+                                && !name.equals(NUMBER_FILE)
+                                && !name.startsWith(Identity.APPLIED_FILE);
                 if (isState && !entry.equals(current())) {
                     DurableFiles.deleteTree(entry);
                 }

@@ -37,17 +37,21 @@ public final class ExposureCheck {
     public static ExposureCheck check(NodeConfig config, Identity identity, Store store)
             throws CannotStartException {
         boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
-        boolean isGuarded;
-        try (var view = store.openReadView()) {
-            isGuarded = view.setting(GUARDED) != null;
-        }
+        var check = new ExposureCheck(isFounder);
+        check.recheck(config, store);
         if (config.isOpenToAll()) {
-            if (isFounder || isGuarded) {
-                throw new CannotStartException(config.exposureMessage());
-            }
             LOG.warn("{}", config.exposureMessage());
         }
-        return new ExposureCheck(isFounder);
+        return check;
+    }
+
+    /// Repeats the check after the replay, because the last flush may be older than the marker.
+    public void recheck(NodeConfig config, Store store) throws CannotStartException {
+        try (var view = store.openReadView()) {
+            if (config.isOpenToAll() && (isFounder || view.setting(GUARDED) != null)) {
+                throw new CannotStartException(config.exposureMessage());
+            }
+        }
     }
 
     /// Writes the marker of a new cluster. Called periodically by one thread, which may block.
