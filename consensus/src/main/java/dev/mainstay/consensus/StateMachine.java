@@ -13,6 +13,10 @@ public interface StateMachine {
     /// longer be trusted, and stops it.
     void apply(Entry entry);
 
+    /// Lets the state start the disk reads of later entries. The apply thread calls this before
+    /// each [#apply].
+    default void prefetch(WaitingEntries waiting) {}
+
     /// Reports that the log reached `at` with an entry that has no commands, such as a
     /// configuration. Reads that wait for that index can proceed.
     void advancedTo(LogPosition at);

@@ -20,11 +20,13 @@ import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteStore;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.storage.Prefetcher;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,8 @@ public final class MvccStore implements Store {
     private final StoreSettings settings;
     private final LeaseListener leases;
     private final NewestState state;
+    private final Prefetcher prefetcher;
+    private final PrefetchWindow window;
     private final Transition transition;
     private final ByteBatch batch;
 
@@ -61,7 +65,9 @@ public final class MvccStore implements Store {
         this.feed = feed;
         this.settings = settings;
         state = new NewestState(bytes);
-        transition = new Transition(bytes);
+        prefetcher = new Prefetcher(bytes);
+        window = new PrefetchWindow(prefetcher);
+        transition = new Transition(prefetcher);
         batch = bytes.newBatch();
         durable = position();
         lastMove = durable.revision();
@@ -102,7 +108,10 @@ public final class MvccStore implements Store {
         AppliedEntry applied;
         boolean isWritten = false;
         try {
-            applied = transition.apply(before, header, commands, isAwaited, batch);
+            applied =
+                    prefetcher.during(
+                            () -> EntryReads.of(commands, before),
+                            () -> transition.apply(before, header, commands, isAwaited, batch));
             if (applied.mayMoveRows()) {
                 lastMove = applied.metadata().position().revision();
             }
@@ -123,6 +132,11 @@ public final class MvccStore implements Store {
         feed.publish(applied.revised(), applied.metadata().floors().kv());
         applied.leases().forEach(leases::changed);
         return applied.results();
+    }
+
+    @Override
+    public void prefetch(LongFunction<@Nullable List<ByteBuffer>> log) {
+        window.advance(state.metadata(), log);
     }
 
     @Override
@@ -255,12 +269,13 @@ public final class MvccStore implements Store {
     @Override
     public boolean collectGarbage() {
         var garbage =
-                new Garbage(bytes, state.metadata(), settings.garbagePieceRows() + changedKeys);
+                new Garbage(
+                        prefetcher, state.metadata(), settings.garbagePieceRows() + changedKeys);
         if (!garbage.isDue()) {
             return false;
         }
         try {
-            var after = garbage.collect(batch);
+            var after = prefetcher.during(garbage::readPlan, () -> garbage.collect(batch));
             transition.forgetParts(after.floors().outcome(), batch);
             state.write(batch, after, false);
         } finally {
@@ -321,6 +336,7 @@ public final class MvccStore implements Store {
     @Override
     public void close() {
         batch.close();
+        prefetcher.close();
         state.close();
         bytes.close();
     }

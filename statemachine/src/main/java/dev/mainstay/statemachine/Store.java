@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,13 @@ public interface Store extends AutoCloseable {
             long leaderMicros,
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited);
+
+    /// Starts reading what the entries after the next one will need, if apply waits for the disk.
+    /// The apply thread calls this before each entry.
+    ///
+    /// @param log returns the commands at an index, or null if they are not at hand. It is called
+    ///   only during this call, and a wrong answer changes no state
+    default void prefetch(LongFunction<@Nullable List<ByteBuffer>> log) {}
 
     /// Moves the applied index to `index`, for log entries that hold no command.
     void advance(long index, long term);

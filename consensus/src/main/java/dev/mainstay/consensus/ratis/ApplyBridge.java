@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.consensus.WaitingEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -112,6 +113,7 @@ final class ApplyBridge extends BaseStateMachine {
     // Apply thread only.
     private long configurationTerm;
     private boolean readyIsDue;
+    private WaitingEntries waiting = _ -> null;
 
     ApplyBridge(StateMachine machine, Events events) {
         this.machine = machine;
@@ -192,6 +194,7 @@ final class ApplyBridge extends BaseStateMachine {
         try {
             // Copy the bytes: on followers they are in a network buffer that Ratis reuses.
             var bytes = log.getStateMachineLogEntry().getLogData().toByteArray();
+            machine.prefetch(waiting);
             machine.apply(EntryCodec.decode(at, ByteBuffer.wrap(bytes)));
             events.entryApplied(bytes.length);
         } catch (RuntimeException | Error e) {
@@ -225,6 +228,7 @@ final class ApplyBridge extends BaseStateMachine {
                 throw new UncheckedIOException(e);
             }
             raftLog = log;
+            waiting = new LogLookahead(log::get, () -> getLastAppliedTermIndex().getIndex());
         }
         return log;
     }

@@ -1,40 +1,38 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.CannotStartException;
-import dev.mainstay.consensus.Entry;
-import dev.mainstay.consensus.EntryCodec;
+import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /// Reads the log of a stopped member, for recovery. It is unknown which of the last entries are
 /// committed.
 public final class OfflineLog {
 
-    /// Receives the log's entries in order.
-    public interface Reader {
+    private static final int BATCH_BYTES = 1 << 20;
 
-        void apply(Entry entry);
-
-        /// Receives the position of one of Ratis' own entries.
-        void advancedTo(LogPosition at);
-    }
-
-    private final Reader reader;
+    private final Consumer<List<CommittedEntry>> reader;
+    private final List<CommittedEntry> batch = new ArrayList<>();
+    private int batchBytes;
 
     /// The next expected index.
     private long next;
 
-    private OfflineLog(Reader reader, long next) {
+    private OfflineLog(Consumer<List<CommittedEntry>> reader, long next) {
         this.reader = reader;
         this.next = next;
     }
 
-    /// Passes all entries after `state` to `reader`.
-    public static void read(Identity identity, LogPosition state, Reader reader)
+    /// Passes all entries after `state` to `reader`, in order and in batches.
+    public static void read(
+            Identity identity, LogPosition state, Consumer<List<CommittedEntry>> reader)
             throws IOException, CannotStartException {
         // Accept a state that is ahead of its log, since it is the best data left.
         TornTail.check(identity.logDirectory(), LogIndex.NONE);
@@ -44,6 +42,7 @@ public final class OfflineLog {
                 Segment.read(segment.file()).visit(log::take);
             }
         }
+        log.passBatch();
     }
 
     private void take(LogEntryProto entry) throws IOException {
@@ -56,12 +55,18 @@ public final class OfflineLog {
                             .formatted(entry.getIndex(), next));
         }
         var at = new LogPosition(entry.getTerm(), new LogIndex(entry.getIndex()));
-        if (entry.hasStateMachineLogEntry()) {
-            var bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-            reader.apply(EntryCodec.decode(at, ByteBuffer.wrap(bytes)));
-        } else {
-            reader.advancedTo(at);
-        }
+        var bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
+        batch.add(new CommittedEntry(at, ByteBuffer.wrap(bytes)));
+        batchBytes += bytes.length;
         next++;
+        if (batchBytes >= BATCH_BYTES) {
+            passBatch();
+        }
+    }
+
+    private void passBatch() {
+        reader.accept(List.copyOf(batch));
+        batch.clear();
+        batchBytes = 0;
     }
 }

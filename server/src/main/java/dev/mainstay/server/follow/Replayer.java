@@ -7,6 +7,7 @@ import dev.mainstay.consensus.EntrySource;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogSettings;
+import dev.mainstay.consensus.WaitingEntries;
 import dev.mainstay.server.group.GroupStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +50,7 @@ final class Replayer implements EntrySource {
     synchronized void recover() throws IOException {
         try {
             while (applied().compareTo(files.last()) < 0) {
-                files.readAfter(applied(), REPLAY_BYTES).forEach(this::apply);
+                apply(files.readAfter(applied(), REPLAY_BYTES));
             }
         } catch (EntriesGoneException _) {
             // A file is damaged. The upstream sends its entries again.
@@ -74,16 +75,20 @@ final class Replayer implements EntrySource {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the log", e);
         }
-        entries.forEach(this::apply);
+        apply(entries);
     }
 
-    private void apply(CommittedEntry entry) {
-        if (entry.hasCommands()) {
-            machine.apply(entry.decode());
-        } else {
-            machine.advancedTo(entry.at());
+    private void apply(List<CommittedEntry> entries) {
+        var waiting = WaitingEntries.of(entries);
+        for (var entry : entries) {
+            if (entry.hasCommands()) {
+                machine.prefetch(waiting);
+                machine.apply(entry.decode());
+            } else {
+                machine.advancedTo(entry.at());
+            }
+            unflushedBytes.addAndGet(ENTRY_BYTES + entry.bytes().remaining());
         }
-        unflushedBytes.addAndGet(ENTRY_BYTES + entry.bytes().remaining());
     }
 
     /// Goes on from the state in `image`, which has been verified.

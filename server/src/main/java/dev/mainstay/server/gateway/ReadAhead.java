@@ -23,7 +23,7 @@ public final class ReadAhead {
     /// Runs `propose` once the ranges of `command` are in memory, after reading them on a storage
     /// thread. Runs it at once for a command with only single keys, which apply prefetches itself.
     public static void thenPropose(Command command, Gateway gateway, Runnable propose) {
-        var ranges = NamedKeys.of(List.of(command)).ranges();
+        var ranges = NamedKeys.of(command).ranges();
         if (ranges.isEmpty()) {
             propose.run();
             return;
@@ -45,7 +45,7 @@ public final class ReadAhead {
 
     /// Like [#thenPropose], but prefetches on this member only.
     public static void locally(Command command, Gateway gateway, Runnable done) {
-        read(NamedKeys.of(List.of(command)).ranges(), gateway, done);
+        read(NamedKeys.of(command).ranges(), gateway, done);
     }
 
     private static void read(List<KeyRange> ranges, Gateway gateway, Runnable done) {

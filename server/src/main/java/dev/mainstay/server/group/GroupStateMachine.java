@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.StateMachine;
+import dev.mainstay.consensus.WaitingEntries;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -127,6 +128,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         collectGarbage(
                 results.size() == 1
                         && !(results.getFirst().verdict() instanceof Verdict.Committed));
+    }
+
+    @Override
+    public void prefetch(WaitingEntries waiting) {
+        store.prefetch(waiting::commandsAt);
     }
 
     @Override

@@ -2,12 +2,13 @@ package dev.mainstay.server.restore;
 
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.CommittedEntry;
 import dev.mainstay.consensus.DurableFiles;
-import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.EntryFiles;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.consensus.WaitingEntries;
 import dev.mainstay.consensus.ratis.OfflineLog;
 import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.cli.start.NodeStarter.Consent;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Set;
 
 /// Recovers from a lost majority: one member's state and its whole log become the start of a new
@@ -72,7 +74,7 @@ public final class MajorityRecovery {
                         at.index() < 0
                                 ? LogPosition.NONE
                                 : new LogPosition(at.term(), new LogIndex(at.index())),
-                        new Replay(store));
+                        entries -> apply(entries, store));
             }
             var last = store.position();
             return new Survivor(last.term(), last.index(), last.micros());
@@ -81,35 +83,26 @@ public final class MajorityRecovery {
 
     /// Applies the entries of a node that was no Raft member. All of them are committed.
     private static void replayPulled(EntryFiles files, Store store) throws IOException {
-        var replay = new Replay(store);
         while (store.position().index() < files.last().value()) {
-            for (var entry : files.readAfter(new LogIndex(store.position().index()), 1 << 20)) {
-                if (entry.hasCommands()) {
-                    replay.apply(entry.decode());
-                } else {
-                    replay.advancedTo(entry.at());
-                }
-            }
+            apply(files.readAfter(new LogIndex(store.position().index()), 1 << 20), store);
         }
     }
 
     /// Applies the log's entries to a store, and discards their results.
-    private record Replay(Store store) implements OfflineLog.Reader {
-
-        @Override
-        public void apply(Entry entry) {
-            var _ =
-                    store.apply(
-                            entry.at().index().value(),
-                            entry.at().term(),
-                            entry.leaderMicros(),
-                            entry.commands(),
-                            id -> false);
-        }
-
-        @Override
-        public void advancedTo(LogPosition at) {
-            store.advance(at.index().value(), at.term());
+    private static void apply(List<CommittedEntry> entries, Store store) {
+        var waiting = WaitingEntries.of(entries);
+        for (var next : entries) {
+            long index = next.at().index().value();
+            long term = next.at().term();
+            if (next.hasCommands()) {
+                var entry = next.decode();
+                store.prefetch(waiting::commandsAt);
+                var _ =
+                        store.apply(
+                                index, term, entry.leaderMicros(), entry.commands(), _ -> false);
+            } else {
+                store.advance(index, term);
+            }
         }
     }
 

@@ -4,7 +4,6 @@ import dev.mainstay.statemachine.storage.AscendingLookup;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +32,6 @@ final class AscendingReads implements ByteReader {
         }
     }
 
-    /// Returns whether the last such command read neighbouring rows. The next one probably does so
-    /// too, and then gains nothing by reading each key ahead.
-    boolean isDense() {
-        return lookup.isDense();
-    }
-
     @Override
     public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return isActive && family == ColumnFamily.CURRENT
@@ -55,25 +48,5 @@ final class AscendingReads implements ByteReader {
     @Override
     public ByteCursor scanOnce(ColumnFamily family, byte[] from, byte[] to) {
         return stored.scanOnce(family, from, to);
-    }
-
-    @Override
-    public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
-        return stored.peek(family, key);
-    }
-
-    @Override
-    public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
-        return stored.count(family, from, to);
-    }
-
-    @Override
-    public boolean isWaitingForDisk() {
-        return stored.isWaitingForDisk() && !(isActive && isDense());
-    }
-
-    @Override
-    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
-        stored.readAhead(family, keys, spans);
     }
 }

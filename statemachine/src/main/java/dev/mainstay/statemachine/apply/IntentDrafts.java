@@ -210,7 +210,6 @@ final class IntentDrafts {
         if (set == null || !set.isCommitted()) {
             return;
         }
-        readAhead(set, keysMax);
         var changes = new ArrayList<KeyChange>();
         long sum = set.sum();
         Key next = null;
@@ -241,21 +240,6 @@ final class IntentDrafts {
             remove(set.txn());
         } else {
             put(set.foldedBelow(next).withSum(sum));
-        }
-    }
-
-    /// Reads the records that the next intents end in parallel, if reads wait for the disk.
-    private void readAhead(IntentSet set, int keysMax) {
-        if (stored.isWaitingForDisk()) {
-            var keys = new ArrayList<byte[]>();
-            long bytes = 0;
-            try (var rows = IntentRows.WRITES.scan(stored, set, ALL, false)) {
-                while (keys.size() < keysMax && bytes < FOLDED_BYTES_MAX && rows.next()) {
-                    keys.add(IntentRows.key(rows.key()).bytes());
-                    bytes += rows.value().length;
-                }
-            }
-            stored.readAhead(ColumnFamily.CURRENT, keys, List.of());
         }
     }
 

@@ -7,28 +7,16 @@ import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The single keys and the ranges that commands will read or write, collected for read-ahead.
-public record NamedKeys(List<Key> keys, List<KeyRange> ranges) {
+/// The single keys, the ranges and the leases that a KV transaction names in any of its branches.
+public record NamedKeys(List<Key> keys, List<KeyRange> ranges, List<Long> leases) {
 
-    public static NamedKeys of(List<Command> commands) {
-        var named = new NamedKeys(new ArrayList<>(), new ArrayList<>(0));
-        for (var command : commands) {
-            switch (command) {
-                case Command.KvTxn txn -> {
-                    txn.compares().forEach(compare -> named.add(compare.range()));
-                    named.addSteps(txn.success());
-                    named.addSteps(txn.failure());
-                }
-                case Command.Commit commit -> {
-                    commit.expects().forEach(expect -> named.keys.add(expect.key()));
-                    commit.writes().forEach(write -> named.keys.add(write.key()));
-                }
-                case Command.StageIntents part ->
-                        part.intents().stream()
-                                .filter(intent -> intent.expect() != null)
-                                .forEach(intent -> named.keys.add(intent.key()));
-                default -> {}
-            }
+    /// Returns empty lists for a command that is no KV transaction.
+    public static NamedKeys of(Command command) {
+        var named = new NamedKeys(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        if (command instanceof Command.KvTxn txn) {
+            txn.compares().forEach(compare -> named.add(compare.range()));
+            named.addSteps(txn.success());
+            named.addSteps(txn.failure());
         }
         return named;
     }
@@ -36,7 +24,12 @@ public record NamedKeys(List<Key> keys, List<KeyRange> ranges) {
     private void addSteps(List<KvOp> steps) {
         for (var step : steps) {
             switch (step) {
-                case KvOp.Put put -> keys.add(put.key());
+                case KvOp.Put put -> {
+                    keys.add(put.key());
+                    if (put.lease() != 0) {
+                        leases.add(put.lease());
+                    }
+                }
                 case KvOp.Delete delete -> add(delete.range());
                 case KvOp.Range range -> add(range.range());
                 case KvOp.Txn txn -> {

@@ -166,7 +166,8 @@ public final class Outcomes {
         return (int) (counter(id) % SLOTS);
     }
 
-    private static byte[] key(TxnId id) {
+    /// Returns the key of the row that begins with `id`.
+    public static byte[] key(TxnId id) {
         return new ByteSink(16).int64(id.high()).int64(id.low()).toByteArray();
     }
 

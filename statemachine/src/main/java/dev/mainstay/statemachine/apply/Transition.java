@@ -36,7 +36,6 @@ import dev.mainstay.statemachine.command.VerdictCodec;
 import dev.mainstay.statemachine.mvcc.ClockJumps;
 import dev.mainstay.statemachine.mvcc.IntentOverlay;
 import dev.mainstay.statemachine.mvcc.IntentSet;
-import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
@@ -59,10 +58,6 @@ import org.jspecify.annotations.Nullable;
 /// - Nothing takes effect before [#settle]. After an exception, [#discard] restores the previous
 ///   state.
 public final class Transition {
-
-    /// How many keys of an ending lease are read ahead. Their versions fit into [VersionCache]
-    /// unless they are unusually large.
-    private static final int LEASE_KEYS_AHEAD = 10_000;
 
     private final AscendingReads rows;
     private final StateReader stored;
@@ -133,9 +128,6 @@ public final class Transition {
         var results = new CommandResult[commands.size()];
         var waiters = new Waiters(isAwaited, AnswerBudget.ofEntry());
 
-        if (versions.isWaitingForDisk()) {
-            versions.readAhead(keysToReadAhead(entry));
-        }
         boolean hasMovedIntents = false;
         for (int i : Arrays.copyOf(order(entry), Math.min(entry.size(), header.commandsMax))) {
             var decoded = entry.get(i);
@@ -185,28 +177,6 @@ public final class Transition {
         return command instanceof StageIntents
                 || command instanceof CommitIntents
                 || command instanceof FoldIntents;
-    }
-
-    /// Returns the keys that the entry names, plus the first keys of the leases that it ends.
-    private NamedKeys keysToReadAhead(List<Command> entry) {
-        var named =
-                NamedKeys.of(
-                        entry.stream()
-                                .filter(command ->
-                                        !(command instanceof StageIntents && rows.isDense()))
-                                .toList());
-        for (var command : entry) {
-            switch (command) {
-                case RevokeLease revoke -> named.keys().addAll(leaseKeysAhead(revoke.lease()));
-                case ExpireLease expire -> named.keys().addAll(leaseKeysAhead(expire.lease()));
-                default -> {}
-            }
-        }
-        return named;
-    }
-
-    private List<Key> leaseKeysAhead(long lease) {
-        return stored.leaseKeys(lease, LEASE_KEYS_AHEAD, Long.MAX_VALUE);
     }
 
     private static List<Command> decode(List<ByteBuffer> commands) {

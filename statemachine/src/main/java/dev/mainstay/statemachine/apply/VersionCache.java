@@ -4,15 +4,11 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
-import dev.mainstay.statemachine.mvcc.VersionRecords;
-import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.tuning.Thresholds;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +38,6 @@ final class VersionCache {
     /// The size of [#newer].
     private long bytes;
 
-    /// Keys that the current entry names and that the store does not have.
-    private final Set<Key> absent = new HashSet<>();
-
     VersionCache(StateReader stored) {
         this.stored = stored;
     }
@@ -56,41 +49,13 @@ final class VersionCache {
             return known;
         }
         var version = older.get(key);
-        if (version == null && !absent.contains(key)) {
+        if (version == null) {
             version = stored.get(key);
         }
         if (version != null) {
             cache(key, version);
         }
         return version;
-    }
-
-    /// Returns whether read-ahead pays. It costs as much as the reads themselves, and saves only
-    /// waits for the disk.
-    boolean isWaitingForDisk() {
-        return stored.rows().isWaitingForDisk();
-    }
-
-    /// Reads an entry's uncached keys in parallel. Otherwise the entry would wait for the disk once
-    /// per key.
-    void readAhead(NamedKeys named) {
-        var onDisk = new ArrayList<byte[]>();
-        for (var key : named.keys()) {
-            if (!newer.containsKey(key) && !older.containsKey(key)) {
-                var row = stored.rows().peek(ColumnFamily.CURRENT, key.bytes());
-                if (row == null) {
-                    onDisk.add(key.bytes());
-                } else if (row.value() == null) {
-                    absent.add(key);
-                } else {
-                    cache(key, VersionRecords.version(key.bytes(), row.value()));
-                }
-            }
-        }
-        if (onDisk.size() + named.ranges().size() > 1) {
-            var spans = named.ranges().stream().map(KeyRange::span).toList();
-            stored.rows().readAhead(ColumnFamily.CURRENT, onDisk, spans);
-        }
     }
 
     /// Notes that the current batch writes this version, or deletes the key.
@@ -108,13 +73,11 @@ final class VersionCache {
             }
         }
         written.clear();
-        absent.clear();
     }
 
     /// Drops the noted writes, because the batch was not written.
     void discard() {
         written.clear();
-        absent.clear();
     }
 
     private void cache(Key key, Version version) {

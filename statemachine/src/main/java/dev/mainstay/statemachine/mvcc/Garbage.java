@@ -5,6 +5,9 @@ import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.storage.ReadPlan;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Deletes the data below the floors in bounded steps: first superseded versions, which it finds by
 /// walking `changes` from where the last step ended, then old outcomes, then rows of `changes`. No
@@ -165,7 +168,7 @@ public final class Garbage {
     /// Deletes old outcomes, and returns the revision before which none is left. The next step
     /// starts there, because scanning over the tombstones would get slower each time.
     private long collectOutcomes(ByteBatch batch) {
-        try (var ages = ages()) {
+        try (var ages = ages(rows)) {
             while (ages.next()) {
                 if (isFull(batch)) {
                     return MetaRows.revisionOfOutcomeAge(ages.key());
@@ -180,6 +183,24 @@ public final class Garbage {
         }
     }
 
+    /// Returns the plan of a step. Its only reads by key are of outcomes, whose ids may be random.
+    public ReadPlan readPlan() {
+        return new ReadPlan(List.of(), List.of((stored, _) -> oldOutcomes(stored)));
+    }
+
+    private List<ReadPlan.Row> oldOutcomes(ByteReader stored) {
+        var outcomes = new ArrayList<ReadPlan.Row>();
+        try (var ages = ages(stored)) {
+            while (outcomes.size() < deletionsMax && ages.next()) {
+                var ids = new ByteSource(ages.value());
+                while (ids.remaining() > 0) {
+                    outcomes.add(new ReadPlan.Row(ColumnFamily.OUTCOME, ids.raw(16)));
+                }
+            }
+        }
+        return outcomes;
+    }
+
     private void forget(byte[] firstId, ByteBatch batch) {
         var row = rows.get(ColumnFamily.OUTCOME, firstId);
         if (row != null && OutcomeRow.decode(row).isGarbage(metadata.floors().outcome())) {
@@ -187,9 +208,9 @@ public final class Garbage {
         }
     }
 
-    private ByteCursor ages() {
+    private ByteCursor ages(ByteReader stored) {
         var from = MetaRows.outcomeAge(metadata.cursors().outcomes(), 0);
         var to = MetaRows.outcomeAge(metadata.floors().outcome(), 0);
-        return rows.scan(ColumnFamily.OUTCOME_AGE, from, to, false);
+        return stored.scan(ColumnFamily.OUTCOME_AGE, from, to, false);
     }
 }

@@ -146,16 +146,6 @@ public final class IntentOverlay implements ByteReader {
     }
 
     @Override
-    public boolean isWaitingForDisk() {
-        return stored.isWaitingForDisk();
-    }
-
-    @Override
-    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
-        stored.readAhead(family, keys, spans);
-    }
-
-    @Override
     public void readAhead(ColumnFamily family, Span span) {
         stored.readAhead(family, span);
     }

@@ -53,11 +53,6 @@ public final class AscendingLookup implements AutoCloseable {
         return Arrays.equals(reached, key) ? rows.value() : null;
     }
 
-    /// Returns whether the latest keys lay close together.
-    public boolean isDense() {
-        return pause == 0 && served >= PAUSE;
-    }
-
     /// Returns the cursor at the first row from `key` on, or null if that row is not near.
     private @Nullable ByteCursor moveTo(byte[] key) {
         if (cursor == null) {

@@ -29,14 +29,11 @@ public interface ByteReader {
         return found;
     }
 
-    /// Returns whether recent reads have often waited for the disk.
-    default boolean isWaitingForDisk() {
-        return false;
+    /// Loads a row into the cache, and returns the bytes that this has read of its value.
+    default int load(ColumnFamily family, byte[] key) {
+        var value = get(family, key);
+        return value == null ? 0 : value.length;
     }
-
-    /// Loads `keys` and `spans` into the cache with parallel disk reads, so that later reads do not
-    /// wait.
-    default void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {}
 
     /// Loads the start of a span into the cache, as much as one entry can need. The caller waits
     /// for the disk so that the apply thread need not.

@@ -39,8 +39,17 @@ final class DiskWaits {
     }
 
     void add(long nanos) {
+        count(isWait(nanos));
+    }
+
+    /// Returns whether a read of this duration has waited for the disk.
+    boolean isWait(long nanos) {
+        return nanos >= WAIT_NANOS_MIN && isFetching();
+    }
+
+    void count(boolean hasWaited) {
         int now = level;
-        if (nanos >= WAIT_NANOS_MIN && isFetching()) {
+        if (hasWaited) {
             level = Math.min(LEVEL_MAX, now + STEP);
         } else if (now > 0) {
             level = now - 1;

@@ -124,13 +124,8 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
-    public boolean isWaitingForDisk() {
-        return newest.isWaitingForDisk();
-    }
-
-    @Override
-    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
-        newest.readAhead(family, keys, spans);
+    public int load(ColumnFamily family, byte[] key) {
+        return newest.load(family, key);
     }
 
     @Override

@@ -17,6 +17,9 @@ final class RocksCursor implements ByteCursor {
 
     private static final int NEARBY_SKIPS_MAX = 32;
 
+    /// A scan that bypasses the cache is long, and reads this much of a file at a time.
+    private static final long READAHEAD_BYTES = 256 << 10;
+
     /// After so many steps a scan prepares [IteratorBytes], which a short scan would not repay.
     private static final int LONG_SCAN_STEPS = Thresholds.of(64, 2);
 
@@ -228,7 +231,9 @@ final class RocksCursor implements ByteCursor {
 
     private ReadOptions ownOptions(Source source) {
         var options = new ReadOptions().setFillCache(source != Source.UNCACHED);
-        if (source == Source.MEMTABLES) {
+        if (source == Source.UNCACHED) {
+            options.setReadaheadSize(READAHEAD_BYTES);
+        } else if (source == Source.MEMTABLES) {
             options.setReadTier(ReadTier.MEMTABLE_TIER);
         }
         if (bound != null && descending) {

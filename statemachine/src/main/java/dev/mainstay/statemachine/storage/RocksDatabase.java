@@ -49,7 +49,6 @@ final class RocksDatabase {
     final LastKeys lastKeys = new LastKeys();
     final LiveFiles liveFiles = new LiveFiles(this);
 
-    final ParallelReads parallelReads = new ParallelReads();
     final CompactionErrors compactionErrors = new CompactionErrors();
 
     /// The total file size allowed during compactions.
@@ -203,7 +202,6 @@ final class RocksDatabase {
     // Frees the native objects, each before the objects that it refers to.
     private void free() {
         rowCache.close();
-        parallelReads.close();
         newest.close();
         unlogged.close();
         for (var handle : handles.all()) {

@@ -91,8 +91,8 @@ record RocksReader(
                 : null;
     }
 
-    @Override
-    public boolean isWaitingForDisk() {
+    /// Returns whether recent reads have often waited for the disk.
+    boolean isWaitingForDisk() {
         return database.waits.areFrequent();
     }
 
@@ -105,17 +105,9 @@ record RocksReader(
                 return readFromMemory(family, key);
             }
             long batches = cache.batches();
-            var found =
-                    database.lastKeys.isAbsent(key, batches)
-                            ? new Peeked(null)
-                            : cache.get(key, batches, _ -> readFromMemory(family, key));
-            if (found != null) {
-                // While it reads ahead, a follower may make no other reads that could end that
-                // state.
-                database.waits.add(0);
-            }
-            return found;
-
+            return database.lastKeys.isAbsent(key, batches)
+                    ? new Peeked(null)
+                    : cache.get(key, batches, _ -> readFromMemory(family, key));
         } finally {
             lifetime.leave();
         }
@@ -166,12 +158,22 @@ record RocksReader(
         }
     }
 
+    /// Copies nothing to the heap, since many threads may load large values at once.
     @Override
-    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
-        var reads = new ArrayList<Runnable>(keys.size() + spans.size());
-        spans.forEach(span -> reads.add(() -> readAhead(family, span)));
-        keys.forEach(key -> reads.add(() -> get(family, key)));
-        database.parallelReads.run(reads);
+    public int load(ColumnFamily family, byte[] key) {
+        lifetime.enter();
+        try {
+            var page = family == ColumnFamily.CURRENT ? pageOf(key) : null;
+            return page != null && page.rows() != null
+                    ? 0
+                    : Math.max(
+                            0,
+                            database.rocks.get(database.handle(family), options, key, new byte[0]));
+        } catch (RocksDBException e) {
+            throw RocksDatabase.failure("cannot read " + family, e);
+        } finally {
+            lifetime.leave();
+        }
     }
 
     @Override

@@ -49,16 +49,6 @@ final class RocksSnapshot implements ByteSnapshot {
     }
 
     @Override
-    public boolean isWaitingForDisk() {
-        return reader.isWaitingForDisk();
-    }
-
-    @Override
-    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
-        reader.readAhead(family, keys, spans);
-    }
-
-    @Override
     public void readAhead(ColumnFamily family, Span span) {
         reader.readAhead(family, span);
     }

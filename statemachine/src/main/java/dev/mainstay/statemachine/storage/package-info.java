@@ -12,7 +12,7 @@
 /// - Rows on the heap: [RowCache], [PackedRows], [PageChanges], [RecentWrites], [CachingCursor].
 /// - Reads by key: [PointCache], [LastKeys].
 /// - Many keys in order: [AscendingLookup].
-/// - Read-ahead: [DiskWaits], [ParallelReads].
+/// - Prefetching: [Prefetcher], [ReadPlan], [DiskWaits], [ParallelReads].
 @NullMarked
 package dev.mainstay.statemachine.storage;
 

@@ -99,8 +99,8 @@ final class RocksByteStoreTest extends ByteStoreContract {
         try (var snapshot = store.openSnapshot()) {
             assertThat(snapshot.peek(ColumnFamily.CURRENT, bytes("a"))).isNull();
         }
-        var keys = List.of(bytes("a"), bytes("b"), bytes("missing"));
-        store.readAhead(ColumnFamily.CURRENT, keys, List.of());
+        assertThat(store.load(ColumnFamily.CURRENT, bytes("a"))).isEqualTo(1);
+        assertThat(store.load(ColumnFamily.CURRENT, bytes("missing"))).isZero();
 
         assertThat(peeked("a")).isEqualTo("1");
         assertThat(peeked("b")).isEqualTo("2");
@@ -119,10 +119,6 @@ final class RocksByteStoreTest extends ByteStoreContract {
         assertThat(store.peekKeys(ColumnFamily.CURRENT, span, 100)).isNull();
         store.readAhead(ColumnFamily.CURRENT, span);
         assertThat(store.peekKeys(ColumnFamily.CURRENT, span, 100)).hasSize(2);
-        assertThat(peeked("b")).isEqualTo("2");
-        store.close();
-        store = open();
-        store.readAhead(ColumnFamily.CURRENT, List.of(), List.of(span));
         assertThat(peeked("b")).isEqualTo("2");
     }
 

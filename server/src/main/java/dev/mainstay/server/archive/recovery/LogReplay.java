@@ -105,6 +105,7 @@ final class LogReplay implements AutoCloseable {
                         remainder.read(segment, entry, content);
                         return;
                     }
+                    store.prefetch(content::commandsAt);
                     apply(entry);
                     compare();
                 }
