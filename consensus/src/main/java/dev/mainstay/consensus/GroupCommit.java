@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ public final class GroupCommit implements AutoCloseable {
     /// request that etcd's users allow, 10 MiB.
     public static final int COMMAND_BYTES_MAX = 11 << 20;
 
-    /// The most entries in flight at a time. With only two, the processors would sometimes idle.
+    /// The most entries in flight at a time. With only two, the processors would sometimes idle. An
+    /// entry is in flight until this member has applied it, which bounds the leader's backlog.
     public static final int WINDOW = 4;
 
     private static final Duration GATHER_MAX = Duration.ofMillis(5);
@@ -60,6 +62,8 @@ public final class GroupCommit implements AutoCloseable {
     /// How long to wait for the next command of a client that has just received its response.
     private static final long RETURN_NANOS_MAX = 1_000_000;
 
+    private static final long THROTTLE_POLL_NANOS = 10_000_000;
+
     private static final int WAITING_MAX = 1 << 16;
     private static final long WAITING_BYTES_MAX = 64L << 20;
     private static final long ANY_TERM = -1;
@@ -72,6 +76,11 @@ public final class GroupCommit implements AutoCloseable {
         @Nullable Refused refusal(Footprint footprint);
 
         long term();
+
+        /// Returns the least time between two entries, which lets the followers keep up.
+        default long intervalNanos() {
+            return 0;
+        }
 
         /// Appends an entry. Returns when the entry has its index in the log, or was refused.
         void append(byte[] entry, EntryCallback callback);
@@ -119,6 +128,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
     private final LongAdder entries = new LongAdder();
     private final LongAdder commands = new LongAdder();
+    private final LongAdder throttledNanos = new LongAdder();
     private final RecentTimes appendTimes = new RecentTimes();
     private final RecentTimes quorumTimes = new RecentTimes();
     private final Thread thread;
@@ -215,9 +225,12 @@ public final class GroupCommit implements AutoCloseable {
 
     private void run() {
         try {
+            long sentAt = System.nanoTime();
             while (awaitCommand()) {
                 window.acquire();
                 gather();
+                throttle(sentAt);
+                sentAt = System.nanoTime();
                 send(drain());
             }
         } catch (InterruptedException e) {
@@ -258,6 +271,19 @@ public final class GroupCommit implements AutoCloseable {
         } finally {
             wanted = 1;
             lock.unlock();
+        }
+    }
+
+    /// Waits until [Appender#intervalNanos] has passed since the last entry.
+    private void throttle(long sentAt) {
+        while (true) {
+            long now = System.nanoTime();
+            long left = appender.intervalNanos() - (now - sentAt);
+            if (left <= 0) {
+                return;
+            }
+            LockSupport.parkNanos(Math.min(left, THROTTLE_POLL_NANOS));
+            throttledNanos.add(System.nanoTime() - now);
         }
     }
 
@@ -418,6 +444,7 @@ public final class GroupCommit implements AutoCloseable {
         into.put("proposals.entries", (double) now.entries());
         into.put("proposals.commands", (double) now.commands());
         into.put("proposals.batch.max", (double) now.batchMax());
+        into.put("proposals.throttled.seconds", throttledNanos.sum() / 1e9);
         appendTimes.collect("proposals.append", into);
         quorumTimes.collect("proposals.quorum", into);
     }

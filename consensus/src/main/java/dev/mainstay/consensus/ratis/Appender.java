@@ -405,6 +405,10 @@ final class Appender extends LogAppenderBase {
         recordResponse();
         getLeaderState().onFollowerCommitIndex(getFollower(), exchange.reply().getFollowerCommit());
         getLeaderState().onAppendEntriesReply(this, exchange.reply());
+        if (getServer().getRaftConf().getPeer(getFollowerId()) != null) {
+            var flow = ApplyBridge.of(getServer()).flowControl();
+            flow.record(member, ApplyReport.of(exchange.reply()), getFollower()::getMatchIndex);
+        }
         return exchange;
     }
 

@@ -97,6 +97,7 @@ final class ApplyBridge extends BaseStateMachine {
     private final StateMachine machine;
     private final Events events;
     private final ApplyTimer timer = new ApplyTimer(System::nanoTime);
+    private final FlowControl flowControl = new FlowControl(System::nanoTime);
 
     /// Null until the first entry is applied. Written by the apply thread.
     private volatile @Nullable RaftLog raftLog;
@@ -118,6 +119,10 @@ final class ApplyBridge extends BaseStateMachine {
     ApplyBridge(StateMachine machine, Events events) {
         this.machine = machine;
         this.events = events;
+    }
+
+    static ApplyBridge of(RaftServer.Division division) {
+        return (ApplyBridge) division.getStateMachine();
     }
 
     @Override
@@ -241,6 +246,15 @@ final class ApplyBridge extends BaseStateMachine {
                 ? 0
                 : timer.millisFor(
                         log.getLastCommittedIndex() - getLastAppliedTermIndex().getIndex());
+    }
+
+    ApplyReport report() {
+        return new ApplyReport(applyMillis(), timer.entryNanos());
+    }
+
+    /// Returns where this member keeps the reports of its followers.
+    FlowControl flowControl() {
+        return flowControl;
     }
 
     /// Only reports the durable position to Ratis, since a flush here would block apply.

@@ -89,9 +89,11 @@ final class GroupGuard implements PeerRequests {
         if (request.getEntriesCount() > 0 || isNew(request.getLeaderTerm())) {
             hooks.makeRoom();
         }
-        return request.getEntriesCount() == 0
-                ? completions.heartbeat(() -> appends.append(request))
-                : completions.entries(() -> appends.append(request));
+        var answer =
+                request.getEntriesCount() == 0
+                        ? completions.heartbeat(() -> appends.append(request))
+                        : completions.entries(() -> appends.append(request));
+        return answer.thenApply(reply -> ApplyBridge.of(division).report().addTo(reply));
     }
 
     private boolean isNew(long term) {

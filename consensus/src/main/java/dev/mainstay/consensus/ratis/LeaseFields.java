@@ -26,7 +26,7 @@ final class LeaseFields {
     }
 
     static AppendEntriesReplyProto with(AppendEntriesReplyProto reply, LeaseAnswer answer) {
-        return reply.toBuilder().setUnknownFields(field(answer.encode())).build();
+        return reply.toBuilder().mergeUnknownFields(field(answer.encode())).build();
     }
 
     static RequestVoteReplyProto with(RequestVoteReplyProto vote, Promises promises) {

@@ -82,6 +82,16 @@ final class Proposals implements GroupCommit.Appender {
     }
 
     @Override
+    public long intervalNanos() {
+        var server = current.get();
+        if (server == null || !server.division().getInfo().isLeader()) {
+            return 0;
+        }
+        long committed = server.division().getRaftLog().getLastCommittedIndex();
+        return ApplyBridge.of(server.division()).flowControl().intervalNanos(committed);
+    }
+
+    @Override
     public void append(byte[] entry, GroupCommit.EntryCallback callback) {
         var server = current.get();
         if (server == null) {

@@ -91,6 +91,10 @@ final class MetricNames {
                             "log_entries",
                             "Entries that this member has appended to the Raft log as the"
                                     + " leader."),
+                    counter(
+                            "log.proposals.throttled.seconds",
+                            "log_throttled_seconds",
+                            "Time for which this leader has held commands back for its followers."),
                     gauge(
                             "log.proposals.waiting",
                             "log_waiting_commands",

@@ -1,0 +1,71 @@
+package dev.mainstay.consensus.ratis;
+
+import dev.mainstay.consensus.MemberId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Spaces a leader's entries, so that its best follower can take over within a second. Any thread
+/// records the followers' reports; the proposer thread asks.
+///
+/// At the target backlog the leader appends as fast as that follower applies, and above the target
+/// more slowly. It never stops. If followers refused entries instead, a majority that includes a
+/// restarted member would commit nothing until that member had caught up.
+final class FlowControl {
+
+    private static final double TARGET_MILLIS = 400;
+
+    /// The leader appends at most so many times more slowly than the follower applies.
+    private static final double SLOWDOWN_MAX = 8;
+
+    private static final long INTERVAL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /// A follower that lacks an entry so long after its commit cannot take over.
+    private static final long STALE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private record Voter(ApplyReport report, LongSupplier matchIndex) {}
+
+    private final Map<MemberId, Voter> voters = new ConcurrentHashMap<>();
+    private final LongSupplier nanoTime;
+
+    /// The commit index at the last two samples. Proposer thread only, as is the time.
+    private long olderCommit = -1;
+
+    private long newerCommit = -1;
+    private long sampledAt;
+
+    FlowControl(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        sampledAt = nanoTime.getAsLong();
+    }
+
+    void record(MemberId voter, ApplyReport report, LongSupplier matchIndex) {
+        voters.put(voter, new Voter(report, matchIndex));
+    }
+
+    /// Returns the least time between two entries.
+    long intervalNanos(long committed) {
+        long now = nanoTime.getAsLong();
+        if (now - sampledAt >= STALE_NANOS) {
+            olderCommit = newerCommit;
+            newerCommit = committed;
+            sampledAt = now;
+        }
+        var best = bestReport();
+        double ratio = best.backlogMillis() / TARGET_MILLIS;
+        double slowdown = Math.min(ratio * ratio, SLOWDOWN_MAX);
+        return Math.min((long) (slowdown * best.entryNanos()), INTERVAL_NANOS_MAX);
+    }
+
+    private ApplyReport bestReport() {
+        ApplyReport best = null;
+        for (var voter : voters.values()) {
+            if (voter.matchIndex.getAsLong() >= olderCommit
+                    && (best == null || voter.report.backlogMillis() < best.backlogMillis())) {
+                best = voter.report;
+            }
+        }
+        return best == null ? ApplyReport.NO_BACKLOG : best;
+    }
+}
