@@ -5,7 +5,9 @@ import dev.mainstay.jepsen.rehearsal.Timeline.Effect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 
 /// What happens to the nodes, and what the manual tells the operator to do then. Each incident
@@ -23,25 +25,25 @@ final class Incidents {
     }
 
     /// Returns every incident but the upgrade once, in a seeded order.
-    List<Action> round() {
-        var round =
-                new ArrayList<Action>(
-                        List.of(
-                                () ->
-                                        kill(
-                                                "the leader",
-                                                sites.leader(sites.primary()),
-                                                Effect.DISTURBS_NODES),
-                                () -> kill("a follower", follower(), Effect.DISTURBS_NODES),
-                                () ->
-                                        kill(
-                                                "the standby's leader",
-                                                sites.leader(sites.standby()),
-                                                Effect.NONE),
-                                this::switchOver,
-                                this::loseZone,
-                                this::replace,
-                                this::switchSites));
+    ///
+    /// @param only the name of the only incident to return, or `all`
+    List<Action> round(String only) {
+        var all = new LinkedHashMap<String, Action>();
+        all.put(
+                "kill-leader",
+                () -> kill("the leader", sites.leader(sites.primary()), Effect.DISTURBS_NODES));
+        all.put("kill-follower", () -> kill("a follower", follower(), Effect.DISTURBS_NODES));
+        all.put(
+                "kill-standby",
+                () -> kill("the standby's leader", sites.leader(sites.standby()), Effect.NONE));
+        all.put("switchover", this::switchOver);
+        all.put("lose-zone", this::loseZone);
+        all.put("replace", this::replace);
+        all.put("switch-sites", this::switchSites);
+        if (!only.equals("all")) {
+            return List.of(Objects.requireNonNull(all.get(only), only));
+        }
+        var round = new ArrayList<>(all.values());
         Collections.shuffle(round, random);
         return round;
     }

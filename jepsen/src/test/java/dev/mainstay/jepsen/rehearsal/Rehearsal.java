@@ -17,8 +17,9 @@ final class Rehearsal {
 
     /// @param minutes the least length: every kind of step runs, however long that takes
     /// @param rate requests a second
+    /// @param incident the only kind of incident, or `all`
     /// @param upgrade the unpacked package to which the nodes are upgraded
-    record Plan(long seed, int minutes, int rate, Path upgrade, Path folder) {}
+    record Plan(long seed, int minutes, int rate, String incident, Path upgrade, Path folder) {}
 
     private final Plan plan;
     private final Sites sites;
@@ -111,7 +112,7 @@ final class Rehearsal {
         upgraded.countDown();
         var steps = new ArrayList<Action>();
         for (var round = 0; round < Math.max(1, plan.minutes() / 20); round++) {
-            steps.addAll(incidents.round());
+            steps.addAll(incidents.round(plan.incident()));
         }
         spread(steps, 0.6 * seconds);
         var end = Math.max(seconds, timeline.now() + 0.3 * seconds);

@@ -18,11 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
-/// Writes `report.html` and `errors.tsv` for a finished rehearsal, and prints the main figures.
+/// Writes `report.html`, `errors.tsv` and `waits.tsv` for a rehearsal, and prints the main figures.
 final class RehearsalReport {
 
     private static final int POINTS = 600;
+    private static final int WAITS_PRINTED = 5;
+    private static final List<String> WAIT_COLUMNS =
+            List.of("waited", "due", "request", "pool", "spent in", "steps under way");
 
     private final Rehearsal.Plan plan;
     private final Timeline timeline;
@@ -53,6 +57,8 @@ final class RehearsalReport {
         page.chart("The longest wait, in seconds", Map.of("requests", longestWaits()));
         page.chart("Resident memory, in MiB", byNode(Usage.Sample::residentMib));
         page.chart("Data directory, in MiB", byNode(Usage.Sample::diskMib));
+        var worst = longestOfEachOutage().stream().map(this::row).toList();
+        page.table("The longest wait of each outage", WAIT_COLUMNS, worst);
         page.table("Errors", List.of("cause", "SQLSTATE", "message", "count"), errors());
         page.table("Steps", List.of("step", "began", "took", "longest wait"), steps());
         var file = plan.folder().resolve("report.html");
@@ -60,8 +66,48 @@ final class RehearsalReport {
         Files.write(
                 plan.folder().resolve("errors.tsv"),
                 timeline.failures().stream().map(this::line).toList());
+        var waits =
+                Stream.concat(
+                        Stream.of(WAIT_COLUMNS), timeline.longWaits().stream().map(this::row));
+        Files.write(
+                plan.folder().resolve("waits.tsv"),
+                waits.map(row -> String.join("\t", row)).toList());
+        worst.stream()
+                .limit(WAITS_PRINTED)
+                .forEach(row -> timeline.say("waited " + String.join(" | ", row)));
         figures.forEach((name, value) -> timeline.say(name + ": " + value));
         timeline.say("the report is " + file);
+    }
+
+    private List<Timeline.LongWait> longestOfEachOutage() {
+        var longest = new ArrayList<Timeline.LongWait>();
+        for (var wait : timeline.longWaits()) {
+            if (longest.stream()
+                    .allMatch(other -> other.ended() < wait.due() || wait.ended() < other.due())) {
+                longest.add(wait);
+            }
+        }
+        return longest;
+    }
+
+    private List<String> row(Timeline.LongWait wait) {
+        var phases =
+                wait.phases().stream()
+                        .map(phase ->
+                                "%s %.1f s".formatted(phase.what(), phase.ended() - phase.began()));
+        var steps =
+                timeline.steps().stream()
+                        .filter(step -> step.began() <= wait.ended() && wait.due() <= step.ended())
+                        .map(step ->
+                                "%s (%.1f to %.1f s)"
+                                        .formatted(step.name(), step.began(), step.ended()));
+        return List.of(
+                "%.1f s".formatted(wait.seconds()),
+                "%.1f s, %.23s".formatted(wait.due(), timeline.instant(wait.due())),
+                wait.request(),
+                wait.pool(),
+                String.join("; ", phases.toList()),
+                String.join("; ", steps.toList()));
     }
 
     private static FaultBand band(Step step) {

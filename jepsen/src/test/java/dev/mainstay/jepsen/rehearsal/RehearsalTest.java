@@ -30,6 +30,7 @@ class RehearsalTest {
                         Long.getLong("rehearsal.seed", 1),
                         Integer.getInteger("rehearsal.minutes", 10),
                         Integer.getInteger("rehearsal.rate", 20),
+                        System.getProperty("rehearsal.incident", "all"),
                         path("rehearsal.package"),
                         path("rehearsal.folder"));
         Directories.delete(plan.folder());

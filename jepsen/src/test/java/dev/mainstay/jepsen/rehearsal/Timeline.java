@@ -3,6 +3,7 @@ package dev.mainstay.jepsen.rehearsal;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +20,9 @@ final class Timeline {
 
     /// The seconds after a step in which a client may still use a connection that the step broke.
     private static final double AFTERMATH = 5;
+
+    /// The seconds from which the report explains a wait.
+    static final double LONG_WAIT = 3;
 
     /// Which errors a step may cause, by the manual.
     enum Effect {
@@ -43,6 +47,18 @@ final class Timeline {
     /// @param seconds from then until its success, with all retries
     record Request(double due, double seconds) {}
 
+    /// A request that took at least [#LONG_WAIT], whether it succeeded or not.
+    record LongWait(
+            String request,
+            String pool,
+            double due,
+            double ended,
+            List<RequestTrace.Phase> phases) {
+        double seconds() {
+            return ended - due;
+        }
+    }
+
     /// @param work the request or the step that got the error
     /// @param began when the attempt that failed began
     /// @param ordinary why the error needs no step as its cause; empty if it does
@@ -56,9 +72,11 @@ final class Timeline {
     }
 
     private final long origin = System.nanoTime();
+    private final Instant start = Instant.now();
     // All guarded by this.
     private final List<Step> steps = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
+    private final List<LongWait> longWaits = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final List<Verdict> verdicts = new ArrayList<>();
 
@@ -85,6 +103,24 @@ final class Timeline {
 
     synchronized void answered(double due) {
         requests.add(new Request(due, now() - due));
+    }
+
+    synchronized void waited(LongWait wait) {
+        if (wait.seconds() >= LONG_WAIT) {
+            longWaits.add(wait);
+        }
+    }
+
+    /// Returns the long waits, the longest first.
+    synchronized List<LongWait> longWaits() {
+        return longWaits.stream()
+                .sorted(Comparator.comparingDouble(LongWait::seconds).reversed())
+                .toList();
+    }
+
+    /// Returns the time of day, for a search in the journals.
+    Instant instant(double time) {
+        return start.plusMillis(Math.round(time * 1000));
     }
 
     synchronized void failed(String work, SQLException error, double began, String ordinary) {

@@ -7,11 +7,14 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.postgresql.core.BaseConnection;
 
 /// Sends the shop's requests at a steady rate, however slowly they are answered, and retries what
 /// the manual says to retry. Each zone has a pool that writes through its own node, and a fourth
@@ -22,12 +25,14 @@ final class Traffic implements AutoCloseable {
     private static final double GIVE_UP_SECONDS = 180;
 
     private final Timeline timeline;
+    private final Map<Integer, String> nodesByPort;
     private final List<HikariDataSource> pools = new ArrayList<>();
     private final Queue<String> wrongAnswers = new ConcurrentLinkedQueue<>();
     private final Queue<String> abandoned = new ConcurrentLinkedQueue<>();
 
     Traffic(Sites sites, Timeline timeline) {
         this.timeline = timeline;
+        nodesByPort = sites.all().stream().collect(Collectors.toMap(Host::sqlPort, Host::name));
         for (var zone = 0; zone <= Sites.ZONES; zone++) {
             var config = new HikariConfig();
             config.setJdbcUrl(
@@ -38,6 +43,7 @@ final class Traffic implements AutoCloseable {
                                             sites.authority())
                             + "&connectTimeout=2&sslResponseTimeout=2000&socketTimeout=10"
                             + (zone < Sites.ZONES ? "&options=-c%20ha.route%3Dleader" : ""));
+            config.setPoolName(zone < Sites.ZONES ? "zone " + zone : "leader");
             config.setUsername("app");
             config.setPassword("secret");
             config.setAutoCommit(false);
@@ -60,7 +66,7 @@ final class Traffic implements AutoCloseable {
                 var request = shop.next(random);
                 var pool = random.nextInt(pools.size());
                 threads.execute(() -> {
-                    if (serve(request, pool)) {
+                    if (serve(request, pool, due)) {
                         timeline.answered(due);
                     }
                 });
@@ -70,14 +76,33 @@ final class Traffic implements AutoCloseable {
 
     /// Returns true once an attempt has succeeded, and false if the application gives up.
     boolean serve(Shop.Request request, int pool) {
+        return serve(request, pool, timeline.now());
+    }
+
+    private boolean serve(Shop.Request request, int pool, double due) {
+        var trace = new RequestTrace(timeline, due);
+        var hasSucceeded = retry(request, pools.get(pool), trace);
+        timeline.waited(
+                new Timeline.LongWait(
+                        request.name(),
+                        pools.get(pool).getPoolName(),
+                        due,
+                        timeline.now(),
+                        trace.finish()));
+        return hasSucceeded;
+    }
+
+    private boolean retry(Shop.Request request, HikariDataSource pool, RequestTrace trace) {
         var limit = timeline.now() + GIVE_UP_SECONDS;
         while (true) {
             var began = timeline.now();
             try {
-                attempt(request, pools.get(pool));
+                attempt(request, pool, trace);
                 request.committed().run();
                 return true;
             } catch (SQLException e) {
+                var message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+                trace.enter("pause after %s (%s)".formatted(e.getSQLState(), message));
                 var isConflict = request.isSerializable() && "40001".equals(e.getSQLState());
                 timeline.failed(
                         request.name(), e, began, isConflict ? "a conflict at SERIALIZABLE" : "");
@@ -107,12 +132,19 @@ final class Traffic implements AutoCloseable {
     }
 
     /// The pool rolls back what is not committed, and drops a broken connection.
-    private static void attempt(Shop.Request request, HikariDataSource pool) throws SQLException {
+    private void attempt(Shop.Request request, HikariDataSource pool, RequestTrace trace)
+            throws SQLException {
+        trace.enter("pool");
         try (var connection = borrow(pool)) {
+            var address = connection.unwrap(BaseConnection.class).getQueryExecutor().getHostSpec();
+            var node = nodesByPort.get(address.getPort());
             try {
+                trace.enter("statements on " + node);
                 request.transaction().run(connection);
+                trace.enter("commit on " + node);
                 connection.commit();
             } catch (SQLException e) {
+                trace.enter("rollback on " + node);
                 if ("25006".equals(e.getSQLState())) {
                     pool.evictConnection(connection);
                 }
