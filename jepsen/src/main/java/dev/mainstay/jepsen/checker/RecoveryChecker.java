@@ -19,7 +19,7 @@ public final class RecoveryChecker implements Consumer<Event> {
     private static final Duration MAJORITY = Duration.ofSeconds(60);
     // The time limit after all nodes were down, because each must start and replay its log.
     private static final Duration ALL_STARTED = Duration.ofMinutes(4);
-    private static final String ALL_WERE_DOWN = "/all";
+
     // The SQL writes, whose acknowledgements carry no revision.
     private static final Set<String> SQL = Set.of("transfer", "txn", "change", "rewrite", "touch");
     // Fewer attempted writes than this prove nothing, because the suite itself may have stalled.
@@ -74,7 +74,7 @@ public final class RecoveryChecker implements Consumer<Event> {
         }
         findings.count("recoveries", 1);
         var silence = Duration.ofNanos(now - healed.nanos());
-        var atMost = healed.function().endsWith(ALL_WERE_DOWN) ? ALL_STARTED : MAJORITY;
+        var atMost = RecordedFault.endsAllNodes(healed.function()) ? ALL_STARTED : MAJORITY;
         if (silence.compareTo(atMost) > 0 && writes >= WRITES_MIN) {
             findings.add(
                     "slow-recovery",

@@ -8,10 +8,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Derives from a history's faults when a node may have been restarted. Immutable.
+/// Derives from a history's faults when a node may have gone back to an older state. Immutable.
 ///
-/// A fault counts unless its name shows that processes survive it. If its end event lists node
-/// numbers under `targets`, it counts only for those nodes.
+/// A fault counts unless its name shows that processes survive it, or it is the `crash` that tests
+/// this very guarantee. If its end event lists node numbers under `targets`, it counts only for
+/// those nodes.
 final class Restarts {
 
     private static final List<String> SURVIVED =
@@ -27,7 +28,9 @@ final class Restarts {
                     "slow",
                     "transfer",
                     "archive",
-                    "setting");
+                    "setting",
+                    "port",
+                    "crash");
 
     private final List<Op> faults;
 
@@ -35,7 +38,7 @@ final class Restarts {
         faults = history.faults().stream().filter(fault -> !isSurvived(fault.function())).toList();
     }
 
-    /// Returns true if the node may have been restarted between two events.
+    /// Returns true if the node may have gone back between two events.
     boolean mayHaveHit(String node, long from, long to) {
         for (var fault : faults) {
             var completion = fault.completion();

@@ -29,13 +29,15 @@ public final class NodeSql {
         }
     }
 
-    /// Runs a statement that returns no rows.
+    /// Runs statements that return no rows, in one session.
     ///
     /// @param endpoint the node's gRPC address
-    public static void execute(String endpoint, String text) throws SQLException {
+    public static void execute(String endpoint, String... texts) throws SQLException {
         try (var connection = connect(endpoint);
                 var statement = connection.createStatement()) {
-            statement.execute(text);
+            for (var text : texts) {
+                statement.execute(text);
+            }
         }
     }
 

@@ -40,6 +40,11 @@ final class NodeDisks implements Disks {
     }
 
     @Override
+    public void slowReads(int node, Duration perRead) {
+        controls.get(node).set(Slot.READ_DELAY_US, TimeUnit.MICROSECONDS.convert(perRead));
+    }
+
+    @Override
     public void full(int node, boolean isFull) {
         controls.get(node).set(Slot.IS_FULL, isFull ? 1 : 0);
     }
@@ -71,6 +76,7 @@ final class NodeDisks implements Disks {
         var control = controls.get(node);
         return new Traces(
                 control.get(Slot.SLOWED),
+                control.get(Slot.SLOWED_READS),
                 control.get(Slot.REFUSED) + control.get(Slot.SHOWN_FULL),
                 control.get(Slot.SYNC_ERRORS),
                 powerLosses.get(node).get(),

@@ -17,8 +17,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Builds the suite's C code: the library that is preloaded into nodes, and one small program. They
-/// are compiled with the machine's compiler on the caller's thread, and cached.
+/// Builds the suite's C code: two libraries to preload into nodes, and one small program. They are
+/// compiled with the machine's compiler on the caller's thread, and cached.
 final class Shim {
 
     private static final List<String> LIBRARY =
@@ -42,6 +42,12 @@ final class Shim {
 
     static Path library() throws IOException {
         return built("shim", LIBRARY, List.of("-shared", "-fPIC", "-pthread"), List.of("-ldl"));
+    }
+
+    /// Returns the library of [DiskLatency].
+    static Path latency() throws IOException {
+        return built(
+                "latency", List.of("shim.h", "latency.c"), List.of("-shared", "-fPIC"), List.of());
     }
 
     /// Returns the program that shuts a file system down abruptly.

@@ -35,6 +35,7 @@ final class ShimControl {
         CLOCK_RATE_PPM(4),
         CLOCK_EPOCH_NS(5),
         SLOWNESS_PERCENT(6),
+        READ_DELAY_US(7),
         SYNCS(16),
         WRITES(17),
         SLOWED(18),
@@ -43,7 +44,8 @@ final class ShimControl {
         MAPPED_WRITES(21),
         CLOCK_READS(22),
         CLOCK_SEEN_NS(23),
-        SHOWN_FULL(24);
+        SHOWN_FULL(24),
+        SLOWED_READS(25);
 
         private final int place;
 

@@ -40,6 +40,11 @@ final class ArenaQueries {
         return any(voters(arena, awake(arena)).stream().filter(n -> n != leader).toList(), random);
     }
 
+    /// Returns the leader or a voting follower, each half of the time.
+    static int leaderOrFollower(Arena arena, RandomGenerator random) throws InterruptedException {
+        return random.nextBoolean() ? leader(arena, random) : votingFollower(arena, random);
+    }
+
     /// Returns a random cascading replica.
     static int replica(Arena arena, RandomGenerator random) {
         return random.nextInt(arena.voters(), arena.size());

@@ -12,6 +12,7 @@ record CompositeNemesis(
         String worksOn,
         IntUnaryOperator takesOf,
         Function<Arena, Optional<String>> obstacleIn,
+        boolean isLasting,
         Doing doing)
         implements Nemesis {
 
@@ -35,19 +36,28 @@ record CompositeNemesis(
     /// arena.
     static CompositeNemesis of(String family, String kind, String about, Doing doing) {
         return new CompositeNemesis(
-                new Title(family, kind, about), PROCESSES, _ -> 1, _ -> Optional.empty(), doing);
+                new Title(family, kind, about),
+                PROCESSES,
+                _ -> 1,
+                _ -> Optional.empty(),
+                false,
+                doing);
     }
 
     CompositeNemesis on(String what) {
-        return new CompositeNemesis(title, what, takesOf, obstacleIn, doing);
+        return new CompositeNemesis(title, what, takesOf, obstacleIn, isLasting, doing);
     }
 
     CompositeNemesis taking(IntUnaryOperator nodes) {
-        return new CompositeNemesis(title, worksOn, nodes, obstacleIn, doing);
+        return new CompositeNemesis(title, worksOn, nodes, obstacleIn, isLasting, doing);
     }
 
     CompositeNemesis unless(Function<Arena, Optional<String>> obstacle) {
-        return new CompositeNemesis(title, worksOn, takesOf, obstacle, doing);
+        return new CompositeNemesis(title, worksOn, takesOf, obstacle, isLasting, doing);
+    }
+
+    CompositeNemesis lasting() {
+        return new CompositeNemesis(title, worksOn, takesOf, obstacleIn, true, doing);
     }
 
     @Override

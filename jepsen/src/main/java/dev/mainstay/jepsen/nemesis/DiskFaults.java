@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /// The nemeses that make disks slow or full, or make their syncs fail.
 final class DiskFaults {
 
-    private static final String FAMILY = "disk";
+    static final String FAMILY = "disk";
     private static final int DELAY_MIN_MILLIS = 20;
     private static final int DELAY_MAX_MILLIS = 200;
     // The time limit for evidence. A node takes a moment to halt, and an idle node does not sync.
@@ -69,7 +69,7 @@ final class DiskFaults {
                 });
     }
 
-    private static Disks.Traces traces(Disks disks, int node) {
+    static Disks.Traces traces(Disks disks, int node) {
         try {
             return disks.traces(node);
         } catch (IOException e) {

@@ -9,6 +9,9 @@ public interface Disks {
     /// Delays every fsync of the node. A delay of zero heals the fault.
     void slow(int node, Duration perSync) throws IOException;
 
+    /// Delays every read of a block from the node's files. A delay of zero heals the fault.
+    void slowReads(int node, Duration perRead) throws IOException;
+
     /// Makes writes that need space fail with "no space left". False heals the fault.
     void full(int node, boolean isFull) throws IOException;
 
@@ -36,5 +39,11 @@ public interface Disks {
     /// @param refused refused writes, and queries for free space that reported a full disk
     /// @param failed failed syncs
     /// @param lostFiles files that differed, after a power loss, from what the node had written
-    record Traces(long slowed, long refused, long failed, long powerLosses, long lostFiles) {}
+    record Traces(
+            long slowed,
+            long slowedReads,
+            long refused,
+            long failed,
+            long powerLosses,
+            long lostFiles) {}
 }

@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.nemesis;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /// A fault that is in effect.
 public interface Fault {
@@ -19,5 +20,11 @@ public interface Fault {
     ///
     /// @param isProven false fails the run, because a fault without a trace may not have happened
     /// @param trace such as `term 4 -> 5` or `312 packets dropped`
-    record Evidence(boolean isProven, String trace) {}
+    /// @param violation what the nemesis itself has seen a node do wrong, which fails the run
+    record Evidence(boolean isProven, String trace, Optional<String> violation) {
+
+        public Evidence(boolean isProven, String trace) {
+            this(isProven, trace, Optional.empty());
+        }
+    }
 }

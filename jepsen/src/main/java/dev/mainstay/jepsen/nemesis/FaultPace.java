@@ -14,13 +14,16 @@ import java.util.random.RandomGenerator;
 /// @param recovery the time within which every node must serve again; a node may have to fetch a
 ///   checkpoint, which grows with the run
 /// @param overlapPercent the share of faults that overlap with a second fault
+/// @param lastingPercent the share of faults that last long although their nemesis does not ask for
+///   it
 public record FaultPace(
         Duration faultMin,
         Duration faultMax,
         Duration restMin,
         Duration restMax,
         Duration recovery,
-        int overlapPercent) {
+        int overlapPercent,
+        int lastingPercent) {
 
     /// The pace for short runs, with a fault every few seconds.
     public static final FaultPace BRISK =
@@ -30,7 +33,8 @@ public record FaultPace(
                     Duration.ofMillis(300),
                     Duration.ofSeconds(2),
                     Duration.ofSeconds(60),
-                    50);
+                    50,
+                    0);
 
     public static final FaultPace CALM =
             new FaultPace(
@@ -39,7 +43,8 @@ public record FaultPace(
                     Duration.ofMillis(500),
                     Duration.ofSeconds(4),
                     Duration.ofMinutes(4),
-                    50);
+                    50,
+                    15);
 
     /// The pace for many faults in little time. Most end before the cluster has settled.
     public static final FaultPace RAPID =
@@ -49,11 +54,14 @@ public record FaultPace(
                     Duration.ofMillis(100),
                     Duration.ofMillis(500),
                     Duration.ofMinutes(4),
-                    80);
+                    80,
+                    0);
 
     private static final Map<String, FaultPace> BY_NAME =
             new TreeMap<>(Map.of("calm", CALM, "brisk", BRISK, "rapid", RAPID));
 
+    // What a lasting fault takes longer. It exceeds the time in which health must name the fault.
+    private static final Duration LASTING = Duration.ofSeconds(17);
     private static final Duration LONG = Duration.ofMinutes(5);
 
     public static Set<String> names() {
@@ -69,8 +77,11 @@ public record FaultPace(
         return run.compareTo(LONG) < 0 ? "brisk" : "calm";
     }
 
-    Duration fault(RandomGenerator random) {
-        return between(faultMin, faultMax, random);
+    Duration fault(Nemesis nemesis, RandomGenerator random) {
+        var usual = between(faultMin, faultMax, random);
+        var isLasting =
+                nemesis.isLasting() || (lastingPercent > 0 && random.nextInt(100) < lastingPercent);
+        return isLasting ? usual.plus(LASTING) : usual;
     }
 
     Duration rest(RandomGenerator random) {

@@ -53,7 +53,7 @@ record FaultRound(Planned first, Optional<Overlap> second, Duration rest) {
         }
 
         private Planned plan(Nemesis nemesis) {
-            return new Planned(nemesis, pace.fault(random), random.split());
+            return new Planned(nemesis, pace.fault(nemesis, random), random.split());
         }
 
         private Nemesis draw() {

@@ -51,7 +51,8 @@ public final class FaultSchedule {
                 }
             };
 
-    private record Open(Nemesis nemesis, Fault fault, Event event) {}
+    /// @param since when the fault had taken effect, on the history's clock
+    private record Open(Nemesis nemesis, Fault fault, Event event, long since) {}
 
     /// A healed fault with its evidence.
     public record Done(
@@ -215,7 +216,7 @@ public final class FaultSchedule {
         var event = recorder.fault(Nemeses.name(nemesis), null);
         try {
             var fault = nemesis.begin(arena, planned.random());
-            open.add(new Open(nemesis, fault, event));
+            open.add(new Open(nemesis, fault, event, recorder.nanos()));
             targets.computeIfAbsent(Nemeses.name(nemesis), _ -> new TreeSet<>())
                     .addAll(fault.targets());
             return true;
@@ -244,8 +245,8 @@ public final class FaultSchedule {
 
     private void heal(Open fault) throws InterruptedException {
         try {
-            var evidence = fault.fault().heal();
-            healed(fault, evidence);
+            long until = recorder.nanos();
+            healed(fault, until, fault.fault().heal());
         } catch (IOException | RuntimeException e) {
             throwIfInterrupted(fault.nemesis(), fault.event());
             failed(fault.nemesis(), fault.event(), "could not heal: " + e);
@@ -257,7 +258,7 @@ public final class FaultSchedule {
         }
     }
 
-    private void healed(Open fault, Fault.Evidence evidence) {
+    private void healed(Open fault, long until, Fault.Evidence evidence) {
         var name = Nemeses.name(fault.nemesis());
         var targets = fault.fault().targets();
         var entry =
@@ -271,9 +272,12 @@ public final class FaultSchedule {
         if (!evidence.isProven()) {
             problems.add("%s left no trace: %s".formatted(name, evidence.trace()));
         }
+        evidence.violation().ifPresent(what -> problems.add("under %s, %s".formatted(name, what)));
         var value = new LinkedHashMap<String, Object>();
         value.put("description", entry.description());
         value.put("targets", targets.stream().map(Integer::longValue).toList());
+        value.put("since", fault.since());
+        value.put("until", until);
         value.put("proven", evidence.isProven());
         value.put("trace", evidence.trace());
         recorder.healed(fault.event(), value);

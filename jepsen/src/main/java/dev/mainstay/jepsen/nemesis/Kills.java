@@ -44,7 +44,7 @@ final class Kills {
                         .taking(nodes -> nodes));
     }
 
-    private static Fault kill(Arena arena, List<Integer> victims) throws IOException {
+    static Fault kill(Arena arena, List<Integer> victims) throws IOException {
         var term = ArenaQueries.term(arena);
         for (var node : victims) {
             arena.kill(node);

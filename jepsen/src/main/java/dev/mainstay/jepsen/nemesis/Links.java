@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.nemesis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /// The directed links between nodes.
 public interface Links {
@@ -9,12 +10,17 @@ public interface Links {
     /// Blocks the traffic from `from` to `to`. The opposite direction is a separate link.
     void cut(int from, int to) throws IOException;
 
-    /// Returns whether these links support [#refuse].
+    /// Returns whether these links support [#refuse] and [#ports].
     boolean canRefuse();
 
     /// Ends the connections that `from` has opened to `to`, and refuses new ones. To `from` it
     /// looks as if the process of `to` had exited.
     void refuse(int from, int to) throws IOException;
+
+    /// Returns the controls for single ports; empty if these links have none.
+    default Optional<PeerPorts> ports() {
+        return Optional.empty();
+    }
 
     /// Delays the traffic on a link.
     ///

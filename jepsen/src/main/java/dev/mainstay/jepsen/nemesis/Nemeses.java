@@ -31,7 +31,10 @@ public final class Nemeses {
                                 PowerLosses.all(),
                                 ClockFaults.all(),
                                 ArchiveOutages.all(),
-                                ReadLeaseChanges.all())
+                                ReadLeaseChanges.all(),
+                                Slowdowns.all(),
+                                PortFaults.all(),
+                                LoneRestart.all())
                         .flatMap(List::stream)
                         .toList());
     }

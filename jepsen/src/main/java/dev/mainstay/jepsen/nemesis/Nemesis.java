@@ -23,6 +23,11 @@ public interface Nemesis {
         return 1;
     }
 
+    /// Returns whether each such fault lasts so long that the cluster must notice it and adapt.
+    default boolean isLasting() {
+        return false;
+    }
+
     /// Names the resource that the fault acts on. Two faults on the same resource never overlap.
     default String worksOn() {
         return family();

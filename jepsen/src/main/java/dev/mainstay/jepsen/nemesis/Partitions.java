@@ -92,7 +92,7 @@ final class Partitions {
                 : LinkFaults.noLinks(arena);
     }
 
-    private static Optional<String> cannotRefuse(Arena arena) {
+    static Optional<String> cannotRefuse(Arena arena) {
         return arena.links().filter(links -> !links.canRefuse()).isPresent()
                 ? Optional.of("needs --mode relay")
                 : LinkFaults.noLinks(arena);

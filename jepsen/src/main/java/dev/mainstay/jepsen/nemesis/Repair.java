@@ -28,6 +28,10 @@ public final class Repair {
                                 problems,
                                 () -> disks.slow(node, Duration.ZERO));
                         attempt(
+                                "quicken the reads of " + name,
+                                problems,
+                                () -> disks.slowReads(node, Duration.ZERO));
+                        attempt(
                                 "empty the disk of " + name,
                                 problems,
                                 () -> disks.full(node, false));

@@ -36,7 +36,16 @@ final class NodeMonitor implements AutoCloseable {
     private static final long TELL_AT_LEAST_NANOS = Duration.ofSeconds(1).toNanos();
     // The fault families that a process survives. Any other fault may end a process.
     private static final Set<String> SURVIVED =
-            Set.of("pause", "partition", "link", "transfer", "clock", "archive", "setting");
+            Set.of(
+                    "pause",
+                    "partition",
+                    "link",
+                    "transfer",
+                    "clock",
+                    "archive",
+                    "setting",
+                    "slow",
+                    "port");
 
     private final Arena arena;
     private final Recorder recorder;

@@ -55,6 +55,13 @@ final class TortureCommand implements Callable<Integer> {
     private @Nullable List<String> workloads;
 
     @Option(
+            names = "--without",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Workloads to leave out.")
+    private List<String> without = new ArrayList<>();
+
+    @Option(
             names = "--nemesis",
             split = ",",
             paramLabel = "NAME",
@@ -247,6 +254,13 @@ final class TortureCommand implements Callable<Integer> {
                                     endpoints == null
                                             ? Workloads::defaults
                                             : Workloads::harmlessDefaults);
+        }
+        for (var name : without) {
+            var _ = workload(name);
+        }
+        names = names.stream().filter(name -> !without.contains(name)).toList();
+        if (names.isEmpty()) {
+            throw Refused.usage("--without leaves no workload");
         }
         for (var name : names) {
             if (workload(name).needsThrowAwayCluster() && endpoints != null) {

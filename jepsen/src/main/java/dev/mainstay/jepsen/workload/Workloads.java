@@ -37,6 +37,8 @@ public final class Workloads {
                         SqlReadsWorkload::new,
                         SqlFreshWorkload::new,
                         SqlHotRowWorkload::new,
+                        AdvisoryLockWorkload::new,
+                        ProgressWorkload::new,
                         LogicalWorkload::new,
                         ArchiveWorkload::new,
                         () -> new SqlLargeWorkload(SqlLargeWorkload.Kind.LARGE),

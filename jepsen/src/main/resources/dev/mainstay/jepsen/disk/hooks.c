@@ -1,4 +1,4 @@
-// The C library's functions that change files, as the process calls them.
+// The C library's functions that read and change files, as the process calls them.
 //
 // Not seen: files written through fopen (RocksDB's info log), mapped memory (counted, and then a
 // loss of power is refused), system calls made directly.
@@ -119,6 +119,19 @@ void *mmap64(void *where, size_t length, int access, int flags, int fd, off_t at
     return mmap(where, length, access, flags, fd, at);
 }
 
+// Reads. RocksDB reads a block that it has not cached with pread.
+
+ssize_t pread(int fd, void *bytes, size_t length, off_t at) {
+    struct stat now;
+    if (shim_control[READ_DELAY_US] && is_ours(fd, &now)) {
+        shim_count(SLOWED_READS);
+        shim_delay(READ_DELAY_US);
+    }
+    return REAL(pread)(fd, bytes, length, at);
+}
+
+ssize_t pread64(int fd, void *bytes, size_t length, off_t at) { return pread(fd, bytes, length, at); }
+
 // Sizes.
 
 int ftruncate(int fd, off_t size) {
@@ -180,11 +193,9 @@ static int sync_with(int fd, int (*real)(int), int is_data_only) {
     if (!is_ours(fd, &now)) return real(fd);
     int has_platter = platter_begin();
     shim_count(SYNCS);
-    int64_t delay = shim_control[SYNC_DELAY_US];
-    if (delay > 0) {
+    if (shim_control[SYNC_DELAY_US]) {
         shim_count(SLOWED);
-        struct timespec nap = {delay / 1000000, delay % 1000000 * 1000};
-        nanosleep(&nap, NULL);
+        shim_delay(SYNC_DELAY_US);
     }
     if (shim_control[FAIL_SYNCS]) {
         shim_count(SYNC_ERRORS);

@@ -133,7 +133,7 @@ static void copy(int source, int target, off_t from, off_t to) {
     static char bytes[1 << 18];
     while (from < to) {
         size_t want = (size_t)(to - from) < sizeof bytes ? (size_t)(to - from) : sizeof bytes;
-        ssize_t n = pread(source, bytes, want, from);
+        ssize_t n = REAL(pread)(source, bytes, want, from);
         if (n == 0) return;
         if (n < 0 || REAL(pwrite)(target, bytes, (size_t)n, from) != n) shim_die("cannot copy to the platter");
         from += n;

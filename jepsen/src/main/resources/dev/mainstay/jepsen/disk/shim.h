@@ -31,6 +31,7 @@ enum slot {
     CLOCK_RATE_PPM = 4,
     CLOCK_EPOCH_NS = 5,
     SLOWNESS_PERCENT = 6, // Read once, when the process starts.
+    READ_DELAY_US = 7,
     // What was done.
     SYNCS = 16,
     WRITES = 17,
@@ -41,6 +42,7 @@ enum slot {
     CLOCK_READS = 22,
     CLOCK_SEEN_NS = 23,
     SHOWN_FULL = 24,
+    SLOWED_READS = 25,
     SLOTS = 64
 };
 
@@ -49,6 +51,15 @@ extern volatile int64_t *shim_control;
 
 static inline void shim_count(enum slot slot) {
     __sync_fetch_and_add(&shim_control[slot], 1);
+}
+
+/// Sleeps for the microseconds in a slot. Healing ends the sleep, so a disk may hang for any time.
+static inline void shim_delay(enum slot slot) {
+    const int64_t step = 100000;
+    for (int64_t slept = 0, left; (left = shim_control[slot] - slept) > 0; slept += step) {
+        struct timespec nap = {0, (left < step ? left : step) * 1000};
+        while (nanosleep(&nap, &nap) && errno == EINTR) {}
+    }
 }
 
 /// Ends the process with a line on stderr: better no emulation than a wrong one.

@@ -149,6 +149,14 @@ class ReadModesCheckerTest {
     }
 
     @Test
+    void aNodeThatReturnsAloneFromACrash_mustNotGoBack() {
+        var crashed = read(put(1, 5), "local", 5, 1, 5);
+        crashed.fault("crash/one-returns", Map.of("targets", List.of(0L, 1L, 2L)));
+
+        assertThat(names(read(crashed, "local", 4, 0, 0))).containsExactly("non-monotonic-read");
+    }
+
+    @Test
     void everyRead_showsTheStateAtItsRevision() {
         assertThat(names(read(put(1, 5), "local", 6, 0, 0))).containsExactly("wrong-content");
         assertThat(names(read(delete(put(1, 5), 6), "local", 6, 1, 5)))

@@ -50,7 +50,7 @@ class EveryNemesisTest {
                                 Nemeses.name(nemesis), () -> suffer(arena, nemesis)));
             }
         }
-        assertThat(tests).hasSize(19);
+        assertThat(tests).hasSize(24);
         return tests;
     }
 
@@ -93,6 +93,7 @@ class EveryNemesisTest {
         var evidence = fault.heal();
 
         assertThat(evidence.isProven()).as(fault.description() + ": " + evidence.trace()).isTrue();
+        assertThat(evidence.violation()).isEmpty();
         assertThat(arena.awaitServing(RECOVERY)).isEmpty();
         assertThat(ArenaQueries.running(arena)).hasSize(arena.size());
         System.out.printf(

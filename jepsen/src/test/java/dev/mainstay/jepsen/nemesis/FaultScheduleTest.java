@@ -91,7 +91,10 @@ class FaultScheduleTest {
                         }
                         arena.links().orElseThrow().heal();
                         arena.start(node);
-                        return new Fault.Evidence(!kind.equals("traceless"), "seen");
+                        return new Fault.Evidence(
+                                !kind.equals("traceless"),
+                                "seen",
+                                Optional.of("n1 went back").filter(_ -> kind.equals("violated")));
                     });
         }
     }
@@ -255,6 +258,12 @@ class FaultScheduleTest {
         assertThat(result.problems())
                 .hasSameSizeAs(result.faults())
                 .allMatch(problem -> problem.contains("left no trace"));
+    }
+
+    @Test
+    void aViolationThatANemesisSees_isAProblem() throws InterruptedException {
+        assertThat(run(1, Killer.good("violated")).problems())
+                .containsOnly("under test/violated, n1 went back");
     }
 
     @Test

@@ -41,7 +41,10 @@ class NemesesTest {
                         "power",
                         "clock",
                         "archive",
-                        "setting");
+                        "setting",
+                        "slow",
+                        "port",
+                        "crash");
     }
 
     @Test

@@ -30,6 +30,7 @@ class RunDriverTest {
                     Duration.ofMillis(10),
                     Duration.ofMillis(20),
                     Duration.ofSeconds(1),
+                    0,
                     0);
 
     private final Queue<String> diary = new ConcurrentLinkedQueue<>();

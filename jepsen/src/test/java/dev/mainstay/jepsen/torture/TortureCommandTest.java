@@ -36,6 +36,8 @@ class TortureCommandTest {
             delimiter = '|',
             value = {
                 "--workload bakery                     | no workload bakery",
+                "--without bakery                      | no workload bakery",
+                "--workload set --without set          | leaves no workload",
                 "--nemesis meteor                      | no nemesis 'meteor'",
                 "--time 0                              | --time is 5 to",
                 "--time 999999                         | does not fit into memory to be judged",

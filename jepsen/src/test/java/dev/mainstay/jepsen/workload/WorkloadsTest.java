@@ -53,6 +53,8 @@ class WorkloadsTest {
                         "sql-reads",
                         "sql-fresh",
                         "sql-hot-row",
+                        "sql-advisory",
+                        "progress",
                         "logical",
                         "archive",
                         "sql-large",

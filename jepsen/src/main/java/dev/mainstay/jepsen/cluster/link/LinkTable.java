@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.cluster.link;
 
 import dev.mainstay.jepsen.nemesis.Links;
+import dev.mainstay.jepsen.nemesis.PeerPorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,13 +12,7 @@ public final class LinkTable implements Links {
     private final Link[][] links;
     private final int bearableLossPercent;
     // Written once, by the thread that opens the relays.
-    private volatile Optional<Listeners> listeners = Optional.empty();
-
-    /// The sockets that accept the links' connections.
-    interface Listeners {
-        /// Closes those of refused links, and opens all others.
-        void update() throws IOException;
-    }
+    private volatile Optional<Relays> relays = Optional.empty();
 
     public LinkTable(int nodes, int bearableLossPercent) {
         this.bearableLossPercent = bearableLossPercent;
@@ -29,8 +24,8 @@ public final class LinkTable implements Links {
         }
     }
 
-    void attach(Listeners sockets) {
-        listeners = Optional.of(sockets);
+    void attach(Relays opened) {
+        relays = Optional.of(opened);
     }
 
     /// Gives every link a one-way delay that [#heal] does not remove.
@@ -57,13 +52,18 @@ public final class LinkTable implements Links {
 
     @Override
     public boolean canRefuse() {
-        return listeners.isPresent();
+        return relays.isPresent();
+    }
+
+    @Override
+    public Optional<PeerPorts> ports() {
+        return relays.map(PeerPorts.class::cast);
     }
 
     @Override
     public void refuse(int from, int to) throws IOException {
         between(from, to).change(LinkImpairment::refused);
-        listeners.orElseThrow().update();
+        relays.orElseThrow().update();
     }
 
     @Override
@@ -88,9 +88,9 @@ public final class LinkTable implements Links {
                 link.change(_ -> LinkImpairment.NONE);
             }
         }
-        var sockets = listeners;
-        if (sockets.isPresent()) {
-            sockets.get().update();
+        var opened = relays;
+        if (opened.isPresent()) {
+            opened.get().heal();
         }
     }
 

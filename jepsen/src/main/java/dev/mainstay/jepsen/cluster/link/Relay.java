@@ -1,5 +1,6 @@
 package dev.mainstay.jepsen.cluster.link;
 
+import dev.mainstay.jepsen.nemesis.PeerPorts.Rule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -7,6 +8,9 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,10 +20,17 @@ import org.jspecify.annotations.Nullable;
 /// same port of 127.0.0.1. One thread at a time calls its methods.
 final class Relay {
 
+    // Linux queues one connection more than the backlog.
+    private static final int BACKLOG_FILLERS = 2;
+
     private final InetSocketAddress address;
     private final Link there;
     private final Link back;
     private final Set<RelayedConnection> connections = ConcurrentHashMap.newKeySet();
+    // Is cut while the port's traffic is dropped.
+    private final Link firewall = new Link();
+    private final List<SocketChannel> fillers = new ArrayList<>();
+    private Rule rule = Rule.ACCEPT;
     private @Nullable ServerSocketChannel listener;
     private CompletableFuture<Void> accepting = CompletableFuture.completedFuture(null);
 
@@ -33,14 +44,31 @@ final class Relay {
         return connections.size();
     }
 
-    /// Listens, unless the link is refused.
+    void filter(Rule next) throws IOException {
+        if (next != rule) {
+            rule = next;
+            stopListening();
+            firewall.change(
+                    _ -> next == Rule.DROP ? LinkImpairment.NONE.cut() : LinkImpairment.NONE);
+        }
+        update();
+    }
+
+    /// Resets all connections, and returns their number.
+    int reset() {
+        int count = connections.size();
+        connections.forEach(RelayedConnection::close);
+        return count;
+    }
+
+    /// Listens, unless the link is refused or the port rejects connections.
     void update() throws IOException {
-        if (there.now().isRefused()) {
+        if (there.now().isRefused() || rule == Rule.REJECT) {
             if (!connections.isEmpty()) {
                 there.count();
             }
             close();
-        } else if (listener == null) {
+        } else if (listener == null && rule != Rule.REJECT_NEW) {
             listen();
         }
     }
@@ -49,15 +77,29 @@ final class Relay {
         var socket = ServerSocketChannel.open();
         try {
             socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            socket.bind(address);
+            socket.bind(address, rule == Rule.DROP ? 1 : 0);
         } catch (IOException e) {
             socket.close();
             throw e;
         }
         listener = socket;
+        if (rule == Rule.DROP) {
+            fillBacklog();
+            return;
+        }
         accepting =
                 CompletableFuture.runAsync(
                         () -> accept(socket), Thread.ofVirtual().name("relay " + address)::start);
+    }
+
+    /// Makes the kernel drop attempts to connect, as it does when a listener's backlog is full.
+    private void fillBacklog() throws IOException {
+        for (int i = 0; i < BACKLOG_FILLERS; i++) {
+            var filler = SocketChannel.open();
+            fillers.add(filler);
+            filler.configureBlocking(false);
+            filler.connect(address);
+        }
     }
 
     private void accept(ServerSocketChannel socket) {
@@ -67,7 +109,12 @@ final class Relay {
             while (true) {
                 var connection =
                         new RelayedConnection(
-                                socket.accept(), target, there, back, connections::remove);
+                                socket.accept(),
+                                target,
+                                there,
+                                back,
+                                firewall,
+                                connections::remove);
                 connections.add(connection);
                 connection.open();
             }
@@ -81,15 +128,23 @@ final class Relay {
     /// Closes the port first and then the connections, so that a node that notices their end is
     /// refused.
     void close() throws IOException {
+        try {
+            stopListening();
+        } finally {
+            var _ = reset();
+        }
+    }
+
+    private void stopListening() throws IOException {
         if (listener != null) {
             listener.close();
             listener = null;
         }
-        try {
-            // The port stays bound until the thread has left its call.
-            accepting.join();
-        } finally {
-            connections.forEach(RelayedConnection::close);
+        for (var filler : fillers) {
+            filler.close();
         }
+        fillers.clear();
+        // The port stays bound until the thread has left its call.
+        accepting.join();
     }
 }

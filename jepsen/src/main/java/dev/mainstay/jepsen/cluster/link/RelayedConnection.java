@@ -17,6 +17,7 @@ final class RelayedConnection {
     private final InetSocketAddress target;
     private final Link there;
     private final Link back;
+    private final Link firewall;
     private final Consumer<RelayedConnection> onClose;
     private final ReentrantLock lock = new ReentrantLock();
     // The fields below are guarded by lock.
@@ -30,11 +31,13 @@ final class RelayedConnection {
             InetSocketAddress target,
             Link there,
             Link back,
+            Link firewall,
             Consumer<RelayedConnection> onClose) {
         this.caller = caller;
         this.target = target;
         this.there = there;
         this.back = back;
+        this.firewall = firewall;
         this.onClose = onClose;
     }
 
@@ -75,6 +78,11 @@ final class RelayedConnection {
         back.awaitOpen();
     }
 
+    /// Waits while the traffic of the connection's port is dropped.
+    void awaitFirewall() throws InterruptedException {
+        firewall.awaitOpen();
+    }
+
     private boolean adopt(SocketChannel other) {
         lock.lock();
         try {
@@ -98,7 +106,8 @@ final class RelayedConnection {
     }
 
     /// Shuts down the output of one end, and closes the connection once both ends are shut down.
-    void endOf(SocketChannel end) throws IOException {
+    void endOf(SocketChannel end) throws IOException, InterruptedException {
+        awaitFirewall();
         var _ = end.shutdownOutput();
         boolean isOver;
         lock.lock();

@@ -139,7 +139,8 @@ final class RelayedStream implements Runnable {
         }
     }
 
-    private void write(ByteBuffer bytes) throws IOException {
+    private void write(ByteBuffer bytes) throws IOException, InterruptedException {
+        connection.awaitFirewall();
         while (bytes.hasRemaining()) {
             var _ = to.write(bytes);
         }

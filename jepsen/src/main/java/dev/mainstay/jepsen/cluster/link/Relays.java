@@ -1,10 +1,14 @@
 package dev.mainstay.jepsen.cluster.link;
 
+import dev.mainstay.jepsen.nemesis.PeerPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
+import java.net.Socket;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 
 /// A TCP relay for every directed link between nodes that listen on 127.0.0.1. Each relay has its
@@ -12,22 +16,31 @@ import java.util.function.IntFunction;
 ///
 /// A connection from node a to node b goes through the relay a to b. Its requests belong to the
 /// link a to b, and its responses to the link b to a.
-public final class Relays implements AutoCloseable {
+public final class Relays implements PeerPorts, AutoCloseable {
+
+    private static final int CONNECT_MILLIS = 200;
+
+    private record Route(int from, int to, int port) {}
+
+    private final IntFunction<List<Integer>> ports;
 
     // Guarded by this.
-    private final List<Relay> relays = new ArrayList<>();
+    private final Map<Route, Relay> relays = new LinkedHashMap<>();
 
-    private Relays() {}
+    private Relays(IntFunction<List<Integer>> ports) {
+        this.ports = ports;
+    }
 
-    /// @param ports on which a node listens for other nodes
+    /// @param ports on which a node listens for other nodes: first gRPC, then Raft
     public static Relays open(LinkTable table, IntFunction<List<Integer>> ports)
             throws IOException {
-        var relays = new Relays();
+        var relays = new Relays(ports);
         try {
             for (var from = 0; from < table.nodes(); from++) {
                 for (var to = 0; to < table.nodes(); to++) {
                     for (var port : from == to ? List.<Integer>of() : ports.apply(to)) {
-                        relays.relays.add(
+                        relays.relays.put(
+                                new Route(from, to, port),
                                 new Relay(
                                         new InetSocketAddress(address(from, to), port),
                                         table.link(from, to),
@@ -36,7 +49,7 @@ public final class Relays implements AutoCloseable {
                 }
             }
             relays.update();
-            table.attach(relays::update);
+            table.attach(relays);
             return relays;
         } catch (IOException e) {
             relays.close();
@@ -56,19 +69,59 @@ public final class Relays implements AutoCloseable {
 
     /// Returns the number of open and pending connections.
     public synchronized int connections() {
-        return relays.stream().mapToInt(Relay::connections).sum();
+        return relays.values().stream().mapToInt(Relay::connections).sum();
     }
 
     @Override
     public synchronized void close() throws IOException {
-        for (var relay : relays) {
+        for (var relay : relays.values()) {
             relay.close();
         }
         relays.clear();
     }
 
-    private synchronized void update() throws IOException {
-        for (var relay : relays) {
+    @Override
+    public synchronized void filter(int node, Port port, Rule rule) throws IOException {
+        for (var relay : relays.entrySet()) {
+            if (relay.getKey().to() == node && relay.getKey().port() == number(node, port)) {
+                relay.getValue().filter(rule);
+            }
+        }
+    }
+
+    @Override
+    public boolean canConnect(int node, Port port) {
+        var relay = new InetSocketAddress(address(node == 0 ? 1 : 0, node), number(node, port));
+        try (var socket = new Socket()) {
+            socket.connect(relay, CONNECT_MILLIS);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public synchronized int reset(int from, int to, Port port) {
+        return Objects.requireNonNull(relays.get(new Route(from, to, number(to, port)))).reset();
+    }
+
+    private int number(int node, Port port) {
+        return switch (port) {
+            case GRPC -> ports.apply(node).getFirst();
+            case RAFT -> ports.apply(node).getLast();
+        };
+    }
+
+    /// Removes all filters, and opens the relays of links that are no longer refused.
+    synchronized void heal() throws IOException {
+        for (var relay : relays.values()) {
+            relay.filter(Rule.ACCEPT);
+        }
+    }
+
+    /// Closes the relays of refused links, and opens all others.
+    synchronized void update() throws IOException {
+        for (var relay : relays.values()) {
             relay.update();
         }
     }

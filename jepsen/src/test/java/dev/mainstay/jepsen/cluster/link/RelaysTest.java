@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Ports;
+import dev.mainstay.jepsen.nemesis.PeerPorts.Port;
+import dev.mainstay.jepsen.nemesis.PeerPorts.Rule;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -120,6 +122,39 @@ class RelaysTest {
             say(caller, "llo");
 
             assertThat(hear(called, 5)).isEqualTo("hello");
+        }
+    }
+
+    @Test
+    void aDroppingPort_isSilentBothWays_andTakesNoConnection_untilItHeals() throws IOException {
+        try (var caller = call();
+                var called = answer()) {
+            relays.filter(1, Port.GRPC, Rule.DROP);
+            say(caller, "hello");
+            say(called, "world");
+            assertSilent(called);
+            assertSilent(caller);
+            assertThat(relays.canConnect(1, Port.GRPC)).isFalse();
+
+            links.heal();
+
+            assertThat(hear(called, 5) + hear(caller, 5)).isEqualTo("helloworld");
+            assertThat(relays.canConnect(1, Port.GRPC)).isTrue();
+        }
+    }
+
+    @Test
+    void aPortThatRejectsNewConnections_keepsAnOpenOne_untilThatIsReset() throws IOException {
+        try (var caller = call();
+                var called = answer()) {
+            relays.filter(1, Port.GRPC, Rule.REJECT_NEW);
+            say(caller, "hello");
+            assertThat(hear(called, 5)).isEqualTo("hello");
+            assertThat(relays.canConnect(1, Port.GRPC)).isFalse();
+
+            assertThat(relays.reset(0, 1, Port.GRPC)).isOne();
+
+            assertThat(hasEnded(caller)).isTrue();
         }
     }
 
