@@ -2,6 +2,7 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.jepsen.cluster.link.NamespaceWiring;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /// `bench/failover`: Mainstay, and PostgreSQL with Patroni and etcd, lose their leaders under the
 /// same writer. The systems run side by side, each with its own hosts, thread and writers.
@@ -22,13 +25,25 @@ public final class CompareFailover {
 
     private static final Map<String, String> OPTIONS =
             Map.of(
-                    "systems", "mainstay,patroni,patroni@20/1/3",
-                    "faults", "kill,freeze,cut,switchover",
-                    "repeats", "5",
-                    "timeout", "2",
-                    "journals", "");
+                    "systems",
+                    "mainstay,patroni,patroni@20/1/3",
+                    "faults",
+                    "kill,freeze,cut,switchover,slow-leader,slow-follower,loaded-kill",
+                    "seconds",
+                    "30",
+                    "rows",
+                    "4000000",
+                    "repeats",
+                    "5",
+                    "timeout",
+                    "2",
+                    "journals",
+                    "");
     private static final String MAINSTAY = "mainstay";
     private static final int JOURNAL_LINES = 10;
+
+    /// The systems share the machine, except that a system under full load has it alone.
+    private static final ReadWriteLock MACHINE = new ReentrantReadWriteLock();
 
     private final Options options;
     private final String system;
@@ -49,7 +64,7 @@ public final class CompareFailover {
     public static void main(String[] arguments) throws InterruptedException {
         try {
             System.exit(compare(Options.orExit(arguments, OPTIONS)) ? 0 : 1);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             System.err.println("bench/failover: " + e.getMessage());
             System.exit(2);
         }
@@ -80,8 +95,8 @@ public final class CompareFailover {
         return isPassed;
     }
 
-    private static LeaderFault fault(String label) {
-        return Arrays.stream(LeaderFault.values())
+    private static HostFault fault(String label) {
+        return Arrays.stream(HostFault.values())
                 .filter(fault -> fault.label().equals(label))
                 .findFirst()
                 .orElseThrow(() ->
@@ -91,10 +106,13 @@ public final class CompareFailover {
 
     /// Refuses wrong options and an unfit machine before anything starts.
     private static void check(Options options, List<String> systems) throws IOException {
-        for (var name : List.of("repeats", "timeout")) {
+        for (var name : List.of("repeats", "timeout", "seconds")) {
             if (!options.text(name).matches("[1-9]\\d{0,3}")) {
                 throw new IllegalArgumentException("--%s takes 1 to 9999".formatted(name));
             }
+        }
+        if (!options.text("rows").matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException("--rows takes 1 to 999999999");
         }
         var patronis = systems.stream().filter(system -> !system.equals(MAINSTAY)).toList();
         for (var system : patronis) {
@@ -120,7 +138,7 @@ public final class CompareFailover {
                 PacedWriter.RETRY.toMillis());
     }
 
-    private void run(List<LeaderFault> faults) {
+    private void run(List<HostFault> faults) {
         try (cluster) {
             try {
                 measure(faults);
@@ -135,10 +153,36 @@ public final class CompareFailover {
         }
     }
 
-    private void measure(List<LeaderFault> faults)
+    private void measure(List<HostFault> faults)
             throws IOException, SQLException, InterruptedException {
-        var trials = new FailoverTrials(cluster, Duration.ofSeconds(options.number("timeout")));
-        trials.createTable();
+        var trials =
+                new FailoverTrials(
+                        cluster,
+                        Duration.ofSeconds(options.number("timeout")),
+                        Duration.ofSeconds(options.number("seconds")),
+                        options.number("rows"));
+        MACHINE.readLock().lock();
+        try {
+            trials.createTable();
+            repeat(
+                    trials,
+                    faults.stream().filter(fault -> fault != HostFault.LOADED_KILL).toList());
+        } finally {
+            MACHINE.readLock().unlock();
+        }
+        if (faults.contains(HostFault.LOADED_KILL)) {
+            MACHINE.writeLock().lock();
+            try {
+                UncachedLoad.createTable(cluster, options.number("rows"));
+                repeat(trials, List.of(HostFault.LOADED_KILL));
+            } finally {
+                MACHINE.writeLock().unlock();
+            }
+        }
+    }
+
+    private void repeat(FailoverTrials trials, List<HostFault> faults)
+            throws IOException, SQLException, InterruptedException {
         for (int repeat = 0; repeat < options.number("repeats"); repeat++) {
             for (var fault : faults) {
                 var result = trials.run(fault);
@@ -181,7 +225,7 @@ public final class CompareFailover {
         }
     }
 
-    private void printRows(List<LeaderFault> faults) {
+    private void printRows(List<HostFault> faults) {
         for (var fault : faults) {
             var repeats = results.stream().filter(result -> result.fault() == fault).toList();
             if (!repeats.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Runs the faults of `bench/failover` on one cluster, without knowing its product. Belongs to one
 /// thread.
@@ -32,15 +33,21 @@ final class FailoverTrials {
 
     private final HaCluster cluster;
     private final Duration timeout;
+    private final Duration period;
+    private final int rows;
     private final AtomicInteger nextRow = new AtomicInteger();
 
     /// The commits of all trials that have not been counted as lost. A later fault may lose them.
     private final List<Commit> kept = new ArrayList<>();
 
     /// @param timeout how long the timed writer waits for a connection, and for an answer
-    FailoverTrials(HaCluster cluster, Duration timeout) {
+    /// @param period how long a slowdown lasts, and each stage of an [UncachedLoad]
+    /// @param rows the size of that load's table
+    FailoverTrials(HaCluster cluster, Duration timeout, Duration period, int rows) {
         this.cluster = cluster;
         this.timeout = timeout;
+        this.period = period;
+        this.rows = rows;
     }
 
     void createTable() throws IOException, SQLException, InterruptedException {
@@ -50,7 +57,7 @@ final class FailoverTrials {
         }
     }
 
-    FailoverResult run(LeaderFault fault) throws IOException, SQLException, InterruptedException {
+    FailoverResult run(HostFault fault) throws IOException, SQLException, InterruptedException {
         int leader = awaitHealthy();
         // New connections make each trial begin at the leader: Mainstay would keep the old ones
         // working on a follower.
@@ -62,11 +69,14 @@ final class FailoverTrials {
             if (awaitHealthy() != leader) {
                 throw new IOException("the leader has changed without a fault");
             }
-            fault.strike(cluster, leader);
-            long struckAt = System.nanoTime();
-            await("another host leads", () -> cluster.holds(host -> host != leader, "select true"));
-            awaitCommit(timed);
-            fault.repair(cluster, leader);
+            var strike =
+                    switch (fault) {
+                        case KILL, FREEZE, CUT, SWITCHOVER -> depose(fault, leader, timed, 0);
+                        case SLOW_LEADER -> slowDown(fault, leader, timed);
+                        case SLOW_FOLLOWER -> slowDown(fault, cluster.follower(leader), timed);
+                        case LOADED_KILL -> killUnderLoad(timed);
+                    };
+            fault.repair(cluster, strike.host());
             int successor = awaitHealthy();
             awaitCommit(timed);
 
@@ -74,10 +84,53 @@ final class FailoverTrials {
             kept.addAll(timedCommits);
             kept.addAll(staying.commits());
             var stored = storedRows(successor);
-            var result = FailoverResult.of(fault, struckAt, timedCommits, kept, stored);
+            var result =
+                    FailoverResult.of(
+                            fault, strike.at(), timedCommits, kept, stored, strike.rate());
             kept.removeIf(commit -> !stored.get(commit.row()));
             return result;
         }
+    }
+
+    /// @param at when the fault had taken effect
+    /// @param rate as in [FailoverResult]
+    private record Strike(int host, long at, double rate) {}
+
+    private Strike depose(HostFault fault, int leader, PacedWriter timed, double rate)
+            throws IOException, SQLException, InterruptedException {
+        fault.strike(cluster, leader);
+        long struckAt = System.nanoTime();
+        await("another host leads", () -> cluster.holds(host -> host != leader, "select true"));
+        awaitCommit(timed);
+        return new Strike(leader, struckAt, rate);
+    }
+
+    /// Lets the fault last for a fixed time, because it need not cause a failover.
+    private Strike slowDown(HostFault fault, int host, PacedWriter timed)
+            throws IOException, SQLException, InterruptedException {
+        fault.strike(cluster, host);
+        long struckAt = System.nanoTime();
+        int before = timed.commits().size();
+        Thread.sleep(period);
+        double commits = timed.commits().size() - before;
+        return new Strike(host, struckAt, commits / period.toSeconds());
+    }
+
+    private Strike killUnderLoad(PacedWriter timed)
+            throws IOException, SQLException, InterruptedException {
+        try (var load = new UncachedLoad(cluster, rows)) {
+            double rate = load.rampUp(period);
+            // The followers may lag, so this trial cannot wait for a healthy cluster.
+            return depose(
+                    HostFault.LOADED_KILL, awaitValue("a host leads", this::leader), timed, rate);
+        }
+    }
+
+    private Optional<Integer> leader() {
+        return IntStream.range(0, HaCluster.HOSTS)
+                .boxed()
+                .filter(asked -> cluster.holds(host -> host == asked, "select true"))
+                .findFirst();
     }
 
     /// Returns the number of commits that the last trial found in the table.

@@ -1,12 +1,15 @@
 package dev.mainstay.bench.load;
 
+import dev.mainstay.jepsen.disk.DiskLatency;
 import dev.mainstay.jepsen.nemesis.Links;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -55,6 +58,26 @@ interface HaCluster extends Closeable {
 
     /// Returns the leader if the cluster is ready to lose any host.
     Optional<Integer> leaderIfHealthy();
+
+    /// Returns a follower: the one for which commits wait, if the system chooses one.
+    default int follower(int leader) {
+        return (leader + 1) % HOSTS;
+    }
+
+    /// Returns the disk of each host.
+    List<DiskLatency> disks();
+
+    static List<DiskLatency> disksIn(Path folder) {
+        try {
+            var disks = new ArrayList<DiskLatency>();
+            for (int host = 0; host < HOSTS; host++) {
+                disks.add(new DiskLatency(folder.resolve("disk" + host)));
+            }
+            return disks;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /// Returns all processes of a host.
     List<Long> pids(int host);

@@ -2,17 +2,19 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
+import dev.mainstay.jepsen.disk.DiskLatency;
 import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// Three Mainstay nodes for `bench/failover`.
-record MainstayHosts(LocalArena arena) implements HaCluster {
+record MainstayHosts(LocalArena arena, List<DiskLatency> disks) implements HaCluster {
 
     private static final String FOLLOWERS =
             "select count(*) = 2 from ha.members where state = 'streaming'";
@@ -20,8 +22,14 @@ record MainstayHosts(LocalArena arena) implements HaCluster {
     private static final Duration COMMAND = Duration.ofMinutes(1);
 
     static MainstayHosts start(Options options) throws IOException, InterruptedException {
+        var disks = new ArrayList<DiskLatency>();
+        var plan = ThreeZones.plan(options).nodeEnvironment(host -> disks.get(host).environment());
+        plan.disks(starting -> {
+            disks.addAll(HaCluster.disksIn(starting.home()));
+            return Optional.empty();
+        });
         // If the rest fails, the arena's shutdown hook removes it.
-        var arena = ThreeZones.plan(options).start();
+        var arena = plan.start();
         // Until a role has a password, a node accepts only clients on its own host.
         var url =
                 "postgresql://postgres@127.0.0.1:%d/postgres?options=-c%%20ha.route%%3Dleader"
@@ -39,7 +47,7 @@ record MainstayHosts(LocalArena arena) implements HaCluster {
             throw new IOException(
                     "psql (Debian: postgresql-client) sets no password: " + ran.err());
         }
-        return new MainstayHosts(arena);
+        return new MainstayHosts(arena, List.copyOf(disks));
     }
 
     @Override

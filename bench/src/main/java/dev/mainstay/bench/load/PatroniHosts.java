@@ -4,6 +4,7 @@ import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.NodeProcess;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.cluster.arena.EmptyHosts;
+import dev.mainstay.jepsen.disk.DiskLatency;
 import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.net.URI;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,7 @@ final class PatroniHosts implements HaCluster {
             """;
 
     private final EmptyHosts hosts;
+    private final List<DiskLatency> disks;
     private final boolean isSynchronous;
     private final boolean usesOldApi;
     private final NodeProcess[] firstProcesses = new NodeProcess[HOSTS];
@@ -69,6 +72,7 @@ final class PatroniHosts implements HaCluster {
     private PatroniHosts(boolean isSynchronous) throws IOException {
         usesOldApi = OLD_VERSION.matcher(version("patroni")).matches();
         hosts = EmptyHosts.open(HOSTS);
+        disks = HaCluster.disksIn(hosts.home());
         this.isSynchronous = isSynchronous;
     }
 
@@ -173,6 +177,16 @@ final class PatroniHosts implements HaCluster {
         return isHealthy ? Optional.of(leaders.getFirst()) : Optional.empty();
     }
 
+    @Override
+    public int follower(int leader) {
+        return answering(PATRONI, isSynchronous ? "/synchronous" : "/replica").getFirst();
+    }
+
+    @Override
+    public List<DiskLatency> disks() {
+        return disks;
+    }
+
     private List<Integer> answering(int port, String path) {
         return IntStream.range(0, HOSTS).filter(h -> isOk(request(h, port, path))).boxed().toList();
     }
@@ -218,7 +232,9 @@ final class PatroniHosts implements HaCluster {
     @Override
     public void restart(int host) throws IOException {
         var members = all(other -> "%s=http://%s:2380".formatted(name(other), peerAddress(other)));
-        var line =
+        var line = new ArrayList<>(List.of("env"));
+        disks.get(host).environment().forEach((name, value) -> line.add(name + "=" + value));
+        line.addAll(
                 List.of(
                         "sh",
                         "-c",
@@ -228,7 +244,7 @@ final class PatroniHosts implements HaCluster {
                         name(host),
                         peerAddress(host),
                         "--initial-cluster=" + members,
-                        usesOldApi ? "--enable-v2" : "");
+                        usesOldApi ? "--enable-v2" : ""));
         firstProcesses[host] = hosts.boot(host, line, journal(host));
     }
 

@@ -21,7 +21,7 @@ bootstrap:
       use_slots: true
       parameters:
         # pg_rewind needs the old leader's WAL back to the last common checkpoint.
-        wal_keep_size: 512MB
+        wal_keep_size: 2GB
         # A standby's first attempt often precedes its slot on the new leader. The default is 5 s.
         wal_retrieve_retry_interval: 500ms
         # This kind of memory is freed with a killed host.

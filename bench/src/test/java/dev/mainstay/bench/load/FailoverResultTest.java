@@ -42,18 +42,20 @@ class FailoverResultTest {
     void row_hasTheMedianTheWorstAndTheSums() {
         var repeats =
                 Stream.of(9.0, 1.0, 2.0, 3.0)
-                        .map(seconds -> new FailoverResult(LeaderFault.CUT, seconds, 2, 1))
+                        .map(seconds ->
+                                new FailoverResult(
+                                        HostFault.SLOW_LEADER, seconds, 2, 1, 4 * seconds))
                         .toList();
 
         assertThat(FailoverResult.row("a", repeats))
-                .isEqualTo("| a | cut | 4 | 2.5 | 9.0 | 8 | 4 |");
+                .isEqualTo("| a | slow-leader | 4 | 2.5 | 9.0 | 8 | 4 | 15.0 |");
     }
 
     private static FailoverResult result(List<Commit> others, int... storedRows) {
         var stored = new BitSet();
         IntStream.of(storedRows).forEach(stored::set);
         var all = Stream.concat(TIMED.stream(), others.stream()).toList();
-        return FailoverResult.of(LeaderFault.CUT, 10 * SECOND, TIMED, all, stored);
+        return FailoverResult.of(HostFault.CUT, 10 * SECOND, TIMED, all, stored, 0);
     }
 
     private static Commit commit(int row, int sentSecond, int acknowledgedSecond) {

@@ -24,7 +24,7 @@ final class LoneRestart {
                                 "crash",
                                 "one-returns",
                                 "kill -9 of all nodes; one returns alone, and must not go back in"
-                                    + " time",
+                                        + " time",
                                 LoneRestart::begin)
                         .taking(nodes -> nodes));
     }
