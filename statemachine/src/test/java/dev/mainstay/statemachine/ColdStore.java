@@ -16,12 +16,13 @@ import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A store with a small cache, where a read by key or a seek that misses takes a millisecond. All
-/// rows are cached until [#evictAll].
+/// A store with a small cache, where a read by key or of a block that misses takes a millisecond.
+/// All rows are cached until [#evictAll].
 final class ColdStore implements ByteStore {
 
     static final int CACHED_ROWS = 700;
 
+    private static final int BLOCK_ROWS = 20;
     private static final Duration READ = Duration.ofMillis(1);
 
     private record Place(ColumnFamily family, Key key) {}
@@ -83,15 +84,15 @@ final class ColdStore implements ByteStore {
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         var rows = store.scan(family, from, to, descending);
         return new ByteCursor() {
-            private boolean isStarted;
+            private int steps;
 
             @Override
             public boolean next() {
-                if (!isStarted) {
-                    isStarted = true;
-                    read(family, from);
+                boolean hasRow = rows.next();
+                if (steps++ % BLOCK_ROWS == 0) {
+                    read(family, steps == 1 || !hasRow ? from : rows.key());
                 }
-                return rows.next();
+                return hasRow;
             }
 
             @Override
@@ -109,6 +110,12 @@ final class ColdStore implements ByteStore {
                 rows.close();
             }
         };
+    }
+
+    @Override
+    public ByteCursor scanWithReadahead(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        read(family, from);
+        return store.scan(family, from, to, false);
     }
 
     @Override

@@ -15,7 +15,9 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.storage.ColumnFamily;
+import dev.mainstay.statemachine.storage.Prefetcher;
 import dev.mainstay.support.Await;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -168,6 +170,25 @@ class PrefetchTest {
                 List.of(isAbsent),
                 List.of(TestGroup.delete(TestGroup.prefix(number + "/")), put("last", "")),
                 List.of(TestGroup.range(new KeyRange(key, key))));
+    }
+
+    @Test
+    void aLongScan_readsAhead_andFindsEachRowOnce() {
+        var keys = many(10 * COUNT, PrefetchTest::row);
+        apply(List.of(commit(many(keys.size() + 1, PrefetchTest::write), List.of())));
+        disk.evictAll();
+
+        var found = new ArrayList<Key>();
+        try (var reader = new Prefetcher(disk)) {
+            new StateReader(reader)
+                    .scan(
+                            new KeyRange(row(0), row(keys.size())),
+                            false,
+                            (key, _) -> found.add(key));
+        }
+
+        assertThat(found).isEqualTo(keys);
+        assertThat(disk.ownMisses).hasValueLessThan(10);
     }
 
     @Test

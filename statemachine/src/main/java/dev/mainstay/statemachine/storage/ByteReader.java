@@ -62,6 +62,11 @@ public interface ByteReader {
         return scan(family, from, to, false);
     }
 
+    /// Like an ascending [#scan], but reads many blocks from the disk at a time.
+    default ByteCursor scanWithReadahead(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        return scan(family, from, to, false);
+    }
+
     /// Scans [ColumnFamily#CURRENT] upwards from `from`. The scan may end early, where it would
     /// have to pass many deleted rows.
     default ByteCursor scanNearby(byte[] from) {

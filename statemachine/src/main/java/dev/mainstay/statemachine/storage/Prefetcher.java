@@ -39,7 +39,7 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
 
     /// Such a read has waited even if the kernel counts no disk read, as on some network file
     /// systems. Mistaking a wait for a processor costs little, since cached rows are not fetched.
-    private static final long SLOW_NANOS = 300_000;
+    static final long SLOW_NANOS = 300_000;
 
     /// So many cache hits weigh as much as one fast miss. Prefetching itself causes hits.
     private static final int HITS_PER_SAMPLE = 64;
@@ -112,7 +112,7 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
         }
         long begun = System.nanoTime();
         var value = stored.get(family, key);
-        countRead(begun);
+        countRead(System.nanoTime() - begun);
         return value;
     }
 
@@ -149,11 +149,12 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
         var plan = unbuilt.get();
         unbuilt = null;
         var parts = Collections.synchronizedList(new ArrayList<>(List.of(plan.rows())));
+        var reader = new PlanReader(stored);
         var scans = new ArrayList<Runnable>();
         for (var scan : plan.scans()) {
             int part = parts.size();
             parts.add(List.of());
-            scans.add(() -> parts.set(part, scan.run(stored, SCANNED_BYTES_MAX / scans.size())));
+            scans.add(() -> parts.set(part, scan.run(reader, SCANNED_BYTES_MAX / scans.size())));
         }
         threads.run(scans);
         planned = new ArrayList<>();
@@ -184,7 +185,7 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     private int load(Row row) {
         long begun = System.nanoTime();
         int bytes = stored.load(row.family(), row.key());
-        countRead(begun);
+        countRead(System.nanoTime() - begun);
         return bytes;
     }
 
@@ -195,8 +196,7 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     }
 
     /// Counts a read that has just ended, and returns whether it has waited. Any thread.
-    private boolean countRead(long begun) {
-        long nanos = System.nanoTime() - begun;
+    private boolean countRead(long nanos) {
         boolean hasWaited = nanos >= SLOW_NANOS || waits.isWait(nanos);
         waits.count(hasWaited);
         return hasWaited;
@@ -205,7 +205,14 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
     @Override
     public ByteCursor scan(
             ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
-        return new TimedCursor(stored.scan(family, from, to, descending));
+        return new ReadaheadCursor(stored, family, new Span(from, to), descending, this::countSeek);
+    }
+
+    /// Runs the plan's other scans if a seek has waited for the disk.
+    private void countSeek(long nanos) {
+        if (countRead(nanos) && isWaitingForDisk()) {
+            buildPlan();
+        }
     }
 
     @Override
@@ -224,43 +231,17 @@ public final class Prefetcher implements ByteReader, AutoCloseable {
         threads.close();
     }
 
-    /// Runs the plan's other scans if its own seek waits for the disk. RocksDB reads ahead for the
-    /// steps that follow a seek.
-    private final class TimedCursor implements ByteCursor {
-        private final ByteCursor cursor;
-        private boolean isStarted;
-
-        TimedCursor(ByteCursor cursor) {
-            this.cursor = cursor;
+    /// The store as the scans of a plan read it, on any thread.
+    private record PlanReader(ByteReader stored) implements ByteReader {
+        @Override
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+            return stored.get(family, key);
         }
 
         @Override
-        public boolean next() {
-            if (isStarted) {
-                return cursor.next();
-            }
-            isStarted = true;
-            long begun = System.nanoTime();
-            boolean hasRow = cursor.next();
-            if (countRead(begun) && isWaitingForDisk()) {
-                buildPlan();
-            }
-            return hasRow;
-        }
-
-        @Override
-        public byte[] key() {
-            return cursor.key();
-        }
-
-        @Override
-        public byte[] value() {
-            return cursor.value();
-        }
-
-        @Override
-        public void close() {
-            cursor.close();
+        public ByteCursor scan(
+                ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
+            return new ReadaheadCursor(stored, family, new Span(from, to), descending, _ -> {});
         }
     }
 }

@@ -139,6 +139,11 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
+    public ByteCursor scanWithReadahead(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        return newest.scanWithReadahead(family, from, to);
+    }
+
+    @Override
     public ByteCursor scanNearby(byte[] from) {
         return newest.scanNearby(from);
     }

@@ -17,7 +17,7 @@ final class RocksCursor implements ByteCursor {
 
     private static final int NEARBY_SKIPS_MAX = 32;
 
-    /// A scan that bypasses the cache is long, and reads this much of a file at a time.
+    /// A long scan reads this much of a file at a time.
     private static final long READAHEAD_BYTES = 256 << 10;
 
     /// After so many steps a scan prepares [IteratorBytes], which a short scan would not repay.
@@ -105,6 +105,13 @@ final class RocksCursor implements ByteCursor {
                 false,
                 Source.ALL,
                 NEARBY_SKIPS_MAX);
+    }
+
+    /// Opens the cursor of [ByteReader#scanWithReadahead]. The caller has entered the reader's
+    /// lifetime.
+    static RocksCursor withReadahead(
+            RocksReader reader, ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        return new RocksCursor(reader, family, new Range(from, to), false, Source.READAHEAD, 0);
     }
 
     private RocksCursor(
@@ -231,7 +238,7 @@ final class RocksCursor implements ByteCursor {
 
     private ReadOptions ownOptions(Source source) {
         var options = new ReadOptions().setFillCache(source != Source.UNCACHED);
-        if (source == Source.UNCACHED) {
+        if (source == Source.READAHEAD || source == Source.UNCACHED) {
             options.setReadaheadSize(READAHEAD_BYTES);
         } else if (source == Source.MEMTABLES) {
             options.setReadTier(ReadTier.MEMTABLE_TIER);
@@ -248,7 +255,10 @@ final class RocksCursor implements ByteCursor {
     private enum Source {
         ALL,
 
-        /// All rows, but blocks from the disk stay out of the cache.
+        /// All rows, for a long scan.
+        READAHEAD,
+
+        /// Like [#READAHEAD], but blocks from the disk stay out of the cache.
         UNCACHED,
         MEMTABLES
     }

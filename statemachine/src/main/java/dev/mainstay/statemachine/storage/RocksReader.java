@@ -216,6 +216,12 @@ record RocksReader(
     }
 
     @Override
+    public ByteCursor scanWithReadahead(ColumnFamily family, byte[] from, byte @Nullable [] to) {
+        lifetime.enter();
+        return RocksCursor.withReadahead(this, family, from, to);
+    }
+
+    @Override
     public ByteCursor scanNearby(byte[] from) {
         lifetime.enter();
         return RocksCursor.nearby(this, from);

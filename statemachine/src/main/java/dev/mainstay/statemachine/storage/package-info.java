@@ -12,7 +12,7 @@
 /// - Rows on the heap: [RowCache], [PackedRows], [PageChanges], [RecentWrites], [CachingCursor].
 /// - Reads by key: [PointCache], [LastKeys].
 /// - Many keys in order: [AscendingLookup].
-/// - Prefetching: [Prefetcher], [ReadPlan], [DiskWaits], [ParallelReads].
+/// - Prefetching: [Prefetcher], [ReadPlan], [ReadaheadCursor], [DiskWaits], [ParallelReads].
 @NullMarked
 package dev.mainstay.statemachine.storage;
 

@@ -52,6 +52,20 @@ abstract class ByteStoreContract {
     }
 
     @Test
+    void aScanWithReadahead_findsTheRowsOfItsRange() {
+        for (var key : List.of("a", "b", "c")) {
+            put(store, ColumnFamily.CURRENT, key, "1");
+        }
+        store.flush();
+
+        try (var rows = store.scanWithReadahead(ColumnFamily.CURRENT, bytes("b"), bytes("c"))) {
+            assertThat(rows.next()).isTrue();
+            assertThat(rows.key()).isEqualTo(bytes("b"));
+            assertThat(rows.next()).isFalse();
+        }
+    }
+
+    @Test
     void get_returnsWhatWasPut_perFamily() {
         put(store, ColumnFamily.CURRENT, "a", "1");
         put(store, ColumnFamily.META, "a", "2");

@@ -17,6 +17,7 @@ import dev.mainstay.server.archive.folder.LogPoint;
 import dev.mainstay.server.archive.folder.LogSegment;
 import dev.mainstay.server.archive.folder.RestorePoint;
 import dev.mainstay.server.archive.folder.StateDigest;
+import dev.mainstay.server.archive.folder.StoredSegment;
 import dev.mainstay.server.archive.store.ArchiveFiles;
 import dev.mainstay.server.archive.store.TransferMonitor;
 import dev.mainstay.server.backup.StateImage;
@@ -188,6 +189,23 @@ class RecoveryTest implements RecoveryProgress {
 
     private void verify() throws IOException {
         new ArchiveVerification(timeline(), folder.resolve("scratch"), this).run();
+    }
+
+    @Test
+    void entriesThatWereReadAhead_areStillReplayedInOrder() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            append(2_000 + i, commit());
+        }
+        var file = ship(0);
+        try (var content =
+                new StoredSegment(timeline(), file, file.end()).read(TransferMonitor.NONE)) {
+            assertThat(content.commandsAt(3)).isEqualTo(log.get(3).decode().commands());
+            assertThat(content.nextAfter(1)).isEqualTo(log.get(2));
+            assertThat(content.commandsAt(5)).isNull();
+            assertThat(content.nextAfter(2)).isEqualTo(log.get(3));
+            assertThat(content.nextAfter(3)).isEqualTo(log.get(4));
+            assertThat(content.nextAfter(4)).isNull();
+        }
     }
 
     @Test
