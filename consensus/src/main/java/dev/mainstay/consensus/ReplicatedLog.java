@@ -3,6 +3,7 @@ package dev.mainstay.consensus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,15 @@ public interface ReplicatedLog extends AutoCloseable {
         return LogCondition.PROMPT;
     }
 
+    /// Sets the source of this member's answers to [#askForReport], which must not block.
+    default void serveReports(Supplier<byte[]> reports) {}
+
+    /// Asks `member` for its report on a new connection to its Raft port, such as a vote would
+    /// need. Blocks for a few seconds at most. The report is empty while that member starts.
+    default byte[] askForReport(Member member) throws IOException {
+        throw new IOException("this node takes no part in Raft");
+    }
+
     /// Returns null on a Raft member.
     default @Nullable PullStatus pullStatus() {
         return null;
@@ -161,6 +171,10 @@ public interface ReplicatedLog extends AutoCloseable {
     /// second on every member: with each call a leader checks whether a voter of higher priority
     /// can take over. Returns at once.
     default void preferLeaders(Map<String, Integer> priorities) {}
+
+    /// Sets the members that are in bad condition. They campaign last, and a leader hands over to
+    /// one of them only on request, or if there is no other successor.
+    default void avoidLeaders(Set<MemberId> members) {}
 
     /// Adds `add`, then removes `remove`; either may be null. If `remove` does not respond, it is
     /// removed first. An added voter catches up before it votes. Works only on the leader, and

@@ -18,8 +18,9 @@ final class AppendChannel {
 
     private static final long NO_INDEX = -1;
 
-    /// A request and its response.
-    record Exchange(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {}
+    /// A request, its response, and the time between the two.
+    record Exchange(
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long millis) {}
 
     private record Unanswered(
             AppendEntriesRequestProto request, ReadLeases.Sent offer, Timestamp sendTime) {}
@@ -70,7 +71,7 @@ final class AppendChannel {
             leases.answered(sent.offer, answer, Math.max(stored, follower.getMatchIndex()));
         }
         follower.updateLastRespondedAppendEntriesSendTime(sent.sendTime);
-        return new Exchange(sent.request, reply);
+        return new Exchange(sent.request, reply, sent.sendTime.elapsedTimeMs());
     }
 
     /// Gives up the unanswered requests, and with them the connection. Nobody may be sending.

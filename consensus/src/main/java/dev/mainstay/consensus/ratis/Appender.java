@@ -40,6 +40,10 @@ final class Appender extends LogAppenderBase {
     /// for a [spare follower][SpareFollowers].
     private static final long HOLD_MILLIS = 5;
 
+    /// A follower syncs each request by itself. If entries take so much longer than a heartbeat,
+    /// one large request serves it better than a pipeline of small ones.
+    private static final long SLOW_MILLIS = 50;
+
     private static final long RETRY_MILLIS_MAX = 50;
     private static final long INSTALL_MILLIS = 100;
     private static final long LOCK_MILLIS_MAX = 1_000;
@@ -78,8 +82,7 @@ final class Appender extends LogAppenderBase {
         NOTHING
     }
 
-    /// When an unsent commit index began to wait. Sending thread only, as are the next three
-    /// fields.
+    /// When an unsent commit index began to wait. Sending thread only, as are the next four fields.
     private long heldSinceNanos = NOT_HELD;
 
     /// How many requests in a row the follower did not accept.
@@ -87,6 +90,7 @@ final class Appender extends LogAppenderBase {
 
     private boolean isSilent;
     private boolean isSpare;
+    private boolean isSlow;
 
     Appender(
             RaftServer.Division division,
@@ -325,7 +329,10 @@ final class Appender extends LogAppenderBase {
         }
         refusals = 0;
         heldSinceNanos = NOT_HELD;
-        if (isSpare && !isCommitAwaited()) {
+        if (exchange.request().getEntriesCount() > 0) {
+            isSlow = exchange.millis() > heartbeats.roundTripMillis() * 3 / 2 + SLOW_MILLIS;
+        }
+        if (isSlow || (isSpare && !isCommitAwaited())) {
             pipeline.close();
         } else {
             pipeline.open();

@@ -43,6 +43,11 @@ final class GroupChanges {
         /// there was none.
         long silentMillis(MemberId member);
 
+        /// Returns how long a sync takes on this leader's own disk.
+        default long syncMillis() {
+            return 0;
+        }
+
         /// Marks a replica as joined, so that no later change waits for it.
         default void hasJoined(MemberId replica) {}
     }
@@ -91,7 +96,9 @@ final class GroupChanges {
         }
         var resumption = preparation.get();
         try {
-            offer(server, to, shorter(offerTimeout, timeout));
+            // The successor stores the last entries and its term before it asks for votes.
+            var limit = offerTimeout.plusMillis(4 * followers.syncMillis());
+            offer(server, to, shorter(limit, timeout));
         } finally {
             resumption.run();
         }
@@ -207,7 +214,9 @@ final class GroupChanges {
                                 .thenComparingInt(id ->
                                         said.getOrDefault(id, Fitness.UNKNOWN).canLeadFrom(keptUp)
                                                 ? server.priority(RatisTypes.memberId(id))
-                                                : -1)
+                                                : Math.min(
+                                                        -1,
+                                                        server.priority(RatisTypes.memberId(id))))
                                 .thenComparingLong(
                                         id -> said.getOrDefault(id, Fitness.UNKNOWN).applied())
                                 .thenComparing(id -> followers.matchIndex(RatisTypes.memberId(id))))

@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -51,6 +52,7 @@ final class GroupGuard implements PeerRequests {
     private final RaftServer.Division division;
     private final MainstayRpc.Hooks hooks;
     private final DeadLeaderDetector dead;
+    private final Candidacy candidacy;
     private final Backlog backlog;
     private final ReplicaRole role;
     private final AppendCompletions completions;
@@ -71,6 +73,7 @@ final class GroupGuard implements PeerRequests {
         this.ratis = ratis;
         this.division = division;
         this.hooks = hooks;
+        this.candidacy = new Candidacy(division, hooks);
         this.role = new ReplicaRole(division);
         this.completions = AppendCompletions.install(division);
         this.backlog =
@@ -152,14 +155,26 @@ final class GroupGuard implements PeerRequests {
     }
 
     @Override
+    public RequestVoteReplyProto campaign(
+            RequestVoteRequestProto request, Callable<RequestVoteReplyProto> send)
+            throws IOException {
+        return candidacy.request(request, send);
+    }
+
+    @Override
     public RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         if (!isBinding(request)) {
-            if (goesFirst(request)) {
+            if (goesFirst(request) || candidacy.isAheadOf(request)) {
                 throw new IOException("this member campaigns as well, and goes first");
             }
             return dead.reconsiderPreVote(request, ratis.vote(request));
         }
         hooks.makeRoom();
+        var candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        if (isNew(request.getCandidateTerm())
+                && division.getRaftConf().getPeer(candidate) != null) {
+            hooks.voting(request.getCandidateTerm(), candidate.toString());
+        }
         RequestVoteReplyProto reply;
         synchronized (voting) {
             reply = ratis.vote(request);
@@ -172,10 +187,10 @@ final class GroupGuard implements PeerRequests {
     /// would split the vote, so of two with equal logs one yields during the pre-vote, before any
     /// term rises.
     private boolean goesFirst(RequestVoteRequestProto other) {
-        // A candidate with an apply backlog yields to others.
+        // A candidate with an apply backlog or a slow disk yields to others.
         return division.getInfo().isCandidate()
                 && canStillWin(division.getInfo().getRoleInfoProto(), electionTimeout())
-                && ApplyLag.isNone(division)
+                && candidacy.isFit()
                 && isFirst(
                         division.getMemberId().getPeerId().toString(),
                         division.getRaftLog().getLastEntryTermIndex(),

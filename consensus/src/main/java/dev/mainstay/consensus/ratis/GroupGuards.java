@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -71,7 +72,21 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void voteReceived(RequestVoteRequestProto request, RequestVoteReplyProto vote) {
+    public RequestVoteReplyProto campaign(
+            RequestVoteRequestProto request, Callable<RequestVoteReplyProto> send)
+            throws IOException {
+        var answer = of(request.getServerRequest()).campaign(request, send);
+        if (!request.getPreVote()) {
+            recordPromises(request, answer);
+        }
+        boolean isBehind = answer.getTerm() > request.getCandidateTerm();
+        if (isBehind || (request.getPreVote() && answer.getServerReply().getSuccess())) {
+            termMayRise();
+        }
+        return answer;
+    }
+
+    private void recordPromises(RequestVoteRequestProto request, RequestVoteReplyProto vote) {
         var promises = LeaseFields.of(vote);
         long term = request.getCandidateTerm();
         if (promises != null && vote.getTerm() >= term) {
@@ -105,24 +120,13 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void preVoting() {
-        hooks.preVoting();
+    public byte[] report() {
+        return hooks.report();
     }
 
     @Override
     public void termMayRise() {
         hooks.makeRoom();
-    }
-
-    /// Makes the candidate's own vote durable in parallel with the vote requests. It must be on
-    /// disk before the member leads.
-    @Override
-    public void campaigning() {
-        var _ =
-                UninterruptibleTask.start(() -> {
-                    hooks.voted();
-                    return true;
-                });
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks this member's health several times a second: free disk space, a hanging disk, and a group
-/// that Ratis has closed. It uses two threads, because asking a hanging disk for its free space
+/// that Ratis has closed. It uses several threads, because asking a hanging disk for its free space
 /// hangs too.
 final class HealthMonitor implements AutoCloseable {
 
@@ -60,7 +61,13 @@ final class HealthMonitor implements AutoCloseable {
     private final long reserveBytes;
     private final Ballast ballast;
     private final Actions actions;
+    private final GroupChanges.Followers followers;
+    private final SyncProbe syncs;
     private final StallDetector stall;
+
+    /// Detects that this leader has not stored entries that a majority of followers has stored.
+    private final StallDetector loneStall;
+
     private final StallDetector applyStall;
     private final ScheduledExecutorService healthThread = thread("health");
     private final ScheduledExecutorService diskThread = thread("disk-space");
@@ -68,8 +75,10 @@ final class HealthMonitor implements AutoCloseable {
     /// Written by the disk thread, read by proposers.
     private volatile long free = Long.MAX_VALUE;
 
-    /// Written by the health thread, read by any thread.
+    /// Written by the health thread and read by any thread, as is the next field.
     private volatile long applyStalledSeconds;
+
+    private volatile long logStalledMillis;
 
     // Consecutive checks that found Ratis closed. Several must agree, because Ratis reports its own
     // reason a moment after closing. Health thread only.
@@ -85,14 +94,18 @@ final class HealthMonitor implements AutoCloseable {
             Supplier<@Nullable RatisServer> current,
             TestHooks.Disk disk,
             LogSettings settings,
+            GroupChanges.Followers followers,
             Actions actions) {
+        this.followers = followers;
         this.current = current;
         this.disk = disk;
         this.directory = settings.directory();
         this.reserveBytes = settings.diskReserveBytes();
         this.ballast = new Ballast(directory, reserveBytes);
         var stalled = settings.diskStallTimeout();
-        this.stall = new StallDetector(stalled, stalled.multipliedBy(FAIL_AFTER_STALLS));
+        this.syncs = new SyncProbe(disk, directory, System::nanoTime);
+        this.stall = new StallDetector(NEVER, stalled.multipliedBy(FAIL_AFTER_STALLS));
+        this.loneStall = new StallDetector(stalled, NEVER);
         // Compactions may keep the state's disk busy for a while. Exiting would not help, since the
         // same entries would have to be applied again.
         this.applyStall = new StallDetector(stalled.multipliedBy(5), NEVER);
@@ -106,6 +119,7 @@ final class HealthMonitor implements AutoCloseable {
 
     void start() {
         checkSpace();
+        syncs.start();
         repeat(healthThread, this::checkServer);
         repeat(diskThread, this::checkSpace);
     }
@@ -223,15 +237,44 @@ final class HealthMonitor implements AutoCloseable {
         if (isVoteUnwritten(server)) {
             actions.failed("cannot write this member's vote to disk");
         }
+        checkLog(server);
+        checkApply(server);
+    }
+
+    /// Steps down only if the others would commit sooner without this leader. When all disks are
+    /// slow, an election would give each of them more to write, and the next leader would stall
+    /// too.
+    private void checkLog(RatisServer server) {
         // Read the flush index first, so that a flush between the two reads does not look like a
         // stall.
         long flushed = server.division().getRaftLog().getFlushIndex();
-        switch (stall.check(System.nanoTime(), server.lastIndex(), flushed)) {
-            case NONE -> {}
-            case STEP_DOWN -> stepDown(server, "its disk hangs");
-            case FAIL -> actions.failed("the disk hangs: no write of the log ends");
+        long now = System.nanoTime();
+        if (stall.check(now, server.lastIndex(), flushed) == StallDetector.Advice.FAIL) {
+            actions.failed("the disk hangs: no write of the log ends");
         }
-        checkApply(server);
+        logStalledMillis = TimeUnit.NANOSECONDS.toMillis(stall.stalledNanos());
+        long elsewhere = isLeading() ? storedByOthers(server) : flushed;
+        if (loneStall.check(now, elsewhere, flushed) == StallDetector.Advice.STEP_DOWN) {
+            stepDown(server, "its disk hangs");
+        }
+    }
+
+    /// Returns the index up to which a majority without this leader has stored the log, or -1.
+    private long storedByOthers(RatisServer server) {
+        var voters = server.voters();
+        return voters.stream()
+                .filter(voter -> !voter.getId().equals(server.peerId))
+                .map(voter -> followers.matchIndex(RatisTypes.memberId(voter.getId())).value())
+                .sorted(Comparator.reverseOrder())
+                .skip(voters.size() / 2)
+                .findFirst()
+                .orElse(-1L);
+    }
+
+    /// See [dev.mainstay.consensus.LogCondition#syncMillis].
+    long syncMillis() {
+        long stalled = logStalledMillis;
+        return Math.max(syncs.millis(), stalled >= SyncProbe.HANG_MILLIS ? stalled : 0);
     }
 
     /// Steps down if apply has stalled, because such a leader can serve no client.
@@ -275,6 +318,7 @@ final class HealthMonitor implements AutoCloseable {
 
     @Override
     public void close() {
+        syncs.close();
         healthThread.shutdownNow();
         diskThread.shutdownNow();
     }

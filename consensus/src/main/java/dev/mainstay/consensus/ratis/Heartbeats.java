@@ -23,6 +23,9 @@ final class Heartbeats {
     /// Written by the appender's thread.
     private volatile @Nullable Thread thread;
 
+    /// Written by the heartbeat thread.
+    private volatile long roundTripMillis;
+
     Heartbeats(Appender appender, AppendChannel channel) {
         this.appender = appender;
         this.channel = channel;
@@ -35,6 +38,11 @@ final class Heartbeats {
     /// Makes the thread check whether a heartbeat is due.
     void wake() {
         LockSupport.unpark(thread);
+    }
+
+    /// Returns how long the last heartbeat took, which waited for no disk.
+    long roundTripMillis() {
+        return roundTripMillis;
     }
 
     private void run() {
@@ -53,7 +61,9 @@ final class Heartbeats {
         try {
             // A heartbeat also carries the commit index to a member that has restarted.
             appender.send(channel, appender.nextHeartbeat());
-            var reply = appender.receive(channel).reply();
+            var exchange = appender.receive(channel);
+            roundTripMillis = exchange.millis();
+            var reply = exchange.reply();
             if (reply.getResult() == AppendResult.NOT_LEADER) {
                 appender.onFollowerTerm(reply.getTerm());
             }

@@ -86,7 +86,7 @@ final class LeaderPreference {
             fitSince.clear();
             return null;
         }
-        int own = server.priority(RatisTypes.memberId(server.peerId));
+        int own = server.configuredPriority(RatisTypes.memberId(server.peerId));
         var fit =
                 server.membership().voters().stream()
                         .filter(voter -> server.priority(voter.id()) > own)

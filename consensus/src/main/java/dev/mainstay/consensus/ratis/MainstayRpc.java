@@ -38,6 +38,19 @@ public final class MainstayRpc implements RpcType {
         /// Frees disk space if needed, because a new term or entries are about to be written.
         void makeRoom();
 
+        /// Begins to store a vote that this member may give next. Returns at once.
+        default void voting(long term, String candidate) {}
+
+        /// Returns how long a sync takes on this member's disk.
+        default long syncMillis() {
+            return 0;
+        }
+
+        /// See [PeerRequests#report].
+        default byte[] report() {
+            return new byte[0];
+        }
+
         /// Makes the vote that was just given durable.
         void voted() throws IOException;
 
@@ -56,7 +69,8 @@ public final class MainstayRpc implements RpcType {
         /// Reports that the leader asks this member to campaign for the next term.
         void offered(LeadershipOffer offer);
 
-        /// See [PeerRequests#preVoting].
+        /// Reports that this member requests pre-votes, which the target of a leadership transfer
+        /// never does.
         default void preVoting() {}
 
         /// See [PeerRequests#term].

@@ -1,5 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.PeerEncryption;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,16 @@ final class MemberConnection implements Closeable {
         this.member = member;
         this.address = address;
         this.encryption = encryption;
+    }
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#askForReport].
+    static byte[] askForReport(Member member, PeerEncryption encryption) throws IOException {
+        var id = RatisTypes.peerId(member.id());
+        try (var connection =
+                new MemberConnection(WireFormat.Kind.REPORT, id, member::raftAddress, encryption)) {
+            connection.connectIfNeeded();
+            return connection.receive(BytesValue.parser()).getValue().toByteArray();
+        }
     }
 
     /// Sends a request and waits for its response.

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -59,6 +60,9 @@ final class MemberEvents
         void applying(LogPosition at);
 
         ReadLeases leases();
+
+        /// See [MainstayRpc.Hooks#syncMillis].
+        long syncMillis();
 
         /// Reports that this member has won an election. Returns at once.
         void elected();
@@ -97,6 +101,9 @@ final class MemberEvents
     /// Written by the port's threads, and by those of an election.
     private volatile LeadershipOffer offer = LeadershipOffer.NONE;
 
+    /// Set once, after the node has started.
+    private volatile Supplier<byte[]> reports = () -> new byte[0];
+
     private final AtomicLong committed = new AtomicLong(-1);
     private final AtomicBoolean isRemoved = new AtomicBoolean();
 
@@ -118,7 +125,7 @@ final class MemberEvents
         this.installs = installs;
         this.removal = removal;
         this.host = host;
-        this.vote = MetadataCopy.vote(plan.identity());
+        this.vote = MetadataCopy.vote(plan.identity(), plan.testHooks().disk());
         this.configuration = MetadataCopy.configuration(plan.identity());
     }
 
@@ -184,12 +191,7 @@ final class MemberEvents
     @Override
     public void voted() throws IOException {
         try {
-            // A second caller waits here and finds the vote already durable.
-            synchronized (vote) {
-                if (!vote.isSaved()) {
-                    makeVoteDurable();
-                }
-            }
+            vote.save();
         } catch (IOException e) {
             // Never retry a failed sync: the data may be lost for good.
             failed("cannot write this member's vote to disk", e);
@@ -197,21 +199,28 @@ final class MemberEvents
         }
     }
 
-    private void makeVoteDurable() throws IOException {
-        // Sync the directory and write the copy in parallel, since an election waits for both.
-        var synced =
+    @Override
+    public void voting(long term, String candidate) {
+        var _ =
                 UninterruptibleTask.start(() -> {
-                    plan.testHooks().disk().syncDirectory(current());
+                    vote.anticipate(term, candidate);
                     return true;
                 });
-        vote.save();
-        if (synced.isCompletedExceptionally()
-                && synced.exceptionNow() instanceof OutOfMemoryError) {
-            // No thread could be created. That is temporary and must not stop this member.
-            plan.testHooks().disk().syncDirectory(current());
-        } else {
-            UninterruptibleTask.join(synced);
-        }
+    }
+
+    @Override
+    public long syncMillis() {
+        return host.syncMillis();
+    }
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#serveReports].
+    void serveReports(Supplier<byte[]> reports) {
+        this.reports = reports;
+    }
+
+    @Override
+    public byte[] report() {
+        return reports.get();
     }
 
     /// Saves a copy of the applied configuration. Ratis' own file is not reliable: Ratis only logs
@@ -463,7 +472,8 @@ final class MemberEvents
         // Ratis also closes the member this way when it could not write its vote during an
         // election.
         try {
-            makeVoteDurable();
+            plan.testHooks().disk().syncDirectory(current());
+            vote.save();
             checkRemoval(server.membership());
         } catch (IOException e) {
             failed("cannot write this member's vote to disk", e);

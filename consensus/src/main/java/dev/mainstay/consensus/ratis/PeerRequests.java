@@ -4,6 +4,7 @@ import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import java.io.IOException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -35,22 +36,23 @@ interface PeerRequests {
     /// Reports that the last connection from another member has closed.
     default void disconnected(MemberId member) {}
 
-    /// Reports that this member is about to write a new term, its own or one that it learned while
-    /// campaigning.
+    /// Reports that this member is about to write a new term.
     default void termMayRise() {}
 
     /// Reports that the leader asks this member to campaign for the next term.
     default void offered(LeadershipOffer offer) {}
 
-    /// Reports that this member requests pre-votes, which the target of a leadership transfer never
-    /// does.
-    default void preVoting() {}
+    /// See [Candidacy#request].
+    default RequestVoteReplyProto campaign(
+            RequestVoteRequestProto request, Callable<RequestVoteReplyProto> send)
+            throws IOException {
+        throw new IOException("this member does not campaign");
+    }
 
-    /// Reports that this member has voted for itself and now requests votes.
-    default void campaigning() {}
-
-    /// Reports the response to this member's request for a binding vote, before Ratis sees it.
-    default void voteReceived(RequestVoteRequestProto request, RequestVoteReplyProto vote) {}
+    /// Returns the report that [dev.mainstay.consensus.ReplicatedLog#askForReport] asks for.
+    default byte[] report() {
+        return new byte[0];
+    }
 
     /// Returns a handler that passes requests straight to Ratis.
     static PeerRequests toRatis(RaftServer server) {

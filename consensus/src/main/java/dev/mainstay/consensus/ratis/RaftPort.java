@@ -41,8 +41,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.ProtoUtils;
@@ -230,6 +231,11 @@ final class RaftPort implements RaftServerRpc {
             reportTerms(in, caller);
             return;
         }
+        if (kind == WireFormat.Kind.REPORT) {
+            caller.out.write(
+                    WireFormat.answer(BytesValue.of(ByteString.copyFrom(requests.report()))));
+            return;
+        }
         while (true) {
             int length = WireFormat.length(in);
             silent.leave(connection);
@@ -356,24 +362,21 @@ final class RaftPort implements RaftServerRpc {
         try {
             return switch (request) {
                 case AppendEntriesRequestProto entries -> requests.append(entries);
-                case RequestVoteRequestProto vote -> done(requests.vote(vote));
-                // This may take long while the state is being replaced.
+                // The next three wait for the disk, while this thread sends keepalives.
+                case RequestVoteRequestProto vote ->
+                        UninterruptibleTask.start(() -> requests.vote(vote));
                 case InstallSnapshotRequestProto install ->
                         UninterruptibleTask.start(() -> requests.install(install));
                 case StartLeaderElectionRequestProto election -> {
                     requests.termMayRise();
                     requests.offered(InterimLeader.read(election));
-                    yield done(server.startLeaderElection(election));
+                    yield UninterruptibleTask.start(() -> server.startLeaderElection(election));
                 }
                 default -> throw new IllegalArgumentException("nobody asks " + request);
             };
         } catch (IOException | RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private static <T> CompletableFuture<T> done(T answer) {
-        return CompletableFuture.completedFuture(answer);
     }
 
     /// Returns the recipient's address from the current configuration, or its last known address if
@@ -406,41 +409,10 @@ final class RaftPort implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        if (request.getPreVote()) {
-            requests.preVoting();
-            letOthersGoFirst(request.getServerRequest());
-        } else {
-            requests.campaigning();
-        }
         var answers = RequestVoteReplyProto.parser();
-        long begin = System.nanoTime();
-        var answer = askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers);
-        FirstElection.voteTook(System.nanoTime() - begin, division(request.getServerRequest()));
-        if (!request.getPreVote()) {
-            requests.voteReceived(request, answer);
-        }
-        boolean isBehind = answer.getTerm() > request.getCandidateTerm();
-        if (isBehind || (request.getPreVote() && answer.getServerReply().getSuccess())) {
-            requests.termMayRise();
-        }
-        return answer;
-    }
-
-    /// Delays the pre-vote of a member with an apply backlog, and cancels it if another candidate
-    /// asks first. A leader serves nobody until it has applied all committed entries, which takes a
-    /// restarted member seconds. Ratis does not vote for itself before this returns.
-    private void letOthersGoFirst(RaftRpcRequestProto from) throws IOException {
-        var division = division(from);
-        var info = division.getInfo();
-        // Ratis waits for votes for at least its minimum timeout. The first election has a shorter
-        // one, but nothing is known to be committed then.
-        var patience = RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties()).multiply(0.8);
-        ApplyLag.await(
-                () -> !info.isCandidate() || ApplyLag.isNone(division),
-                Duration.ofNanos(patience.toLong(TimeUnit.NANOSECONDS)));
-        if (!info.isCandidate()) {
-            throw new IOException("this member campaigns no more");
-        }
+        return requests.campaign(
+                request,
+                () -> askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers));
     }
 
     @Override

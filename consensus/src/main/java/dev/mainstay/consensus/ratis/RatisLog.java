@@ -9,6 +9,7 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.IsolationDetector;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LeaseMode;
+import dev.mainstay.consensus.LogCondition;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
@@ -33,6 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -118,6 +120,7 @@ public final class RatisLog implements ReplicatedLog {
                         lifecycle::current,
                         plan.testHooks().disk(),
                         plan.settings(),
+                        events,
                         healthActions);
     }
 
@@ -292,6 +295,21 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public LogCondition condition() {
+        return new LogCondition(health.syncMillis(), 0);
+    }
+
+    @Override
+    public void serveReports(Supplier<byte[]> reports) {
+        events.serveReports(reports);
+    }
+
+    @Override
+    public byte[] askForReport(Member member) throws IOException {
+        return MemberConnection.askForReport(member, plan.settings().encryption());
+    }
+
+    @Override
     public LogIndex committed() {
         var server = lifecycle.current();
         return server == null ? status().committed() : server.committed(events.committed());
@@ -374,6 +392,14 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public void preferLeaders(Map<String, Integer> priorities) {
         transfers.prefer(priorities);
+    }
+
+    @Override
+    public void avoidLeaders(Set<MemberId> members) {
+        var server = lifecycle.current();
+        if (server != null) {
+            server.setAvoided(members);
+        }
     }
 
     @Override
@@ -477,6 +503,11 @@ public final class RatisLog implements ReplicatedLog {
         @Override
         public ReadLeases leases() {
             return leases;
+        }
+
+        @Override
+        public long syncMillis() {
+            return health.syncMillis();
         }
 
         @Override

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
@@ -82,6 +83,9 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
 
     /// The voters' priorities for leading, by name. Written by [RatisLog#preferLeaders].
     private volatile Map<String, Integer> priorities = Map.of();
+
+    /// The members in bad condition. Written by [RatisLog#avoidLeaders].
+    private volatile Set<MemberId> avoided = Set.of();
 
     /// The last log index when this server started.
     private final long firstEnd;
@@ -149,6 +153,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
             server = build(plan, first, events, hooks);
             server.start();
             var division = server.getDivision(plan.groupId());
+            CandidateTimeout.install(division);
             // The member may have stopped during its promotion.
             new ReplicaRole(division).follow();
             return new RatisServer(plan, server, division);
@@ -269,7 +274,16 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         priorities = Map.copyOf(byName);
     }
 
+    void setAvoided(Set<MemberId> members) {
+        avoided = Set.copyOf(members);
+    }
+
+    /// Returns a member's priority for leading, which is the lowest while it is in bad condition.
     int priority(MemberId member) {
+        return avoided.contains(member) ? Integer.MIN_VALUE : configuredPriority(member);
+    }
+
+    int configuredPriority(MemberId member) {
         return priorities.getOrDefault(member.name(), 0);
     }
 
@@ -311,12 +325,12 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     /// the first is elected before the next begins. Retries in case the others had not noticed yet.
     void campaignAfter(MemberId dead) {
         LOG.info("the process of the leader {} has ended", dead);
+        long term = term();
         LockSupport.parkNanos((long) (turn() * TURN_NANOS));
         for (int round = 0; round < ROUNDS && !isClosing && isLeaderless(dead); round++) {
             synchronized (division) {
-                // A member that has just voted briefly has no leader, and must not campaign in the
-                // first round.
-                boolean isDue = round > 0 ? isLeaderless(dead) : dead.equals(leaderId());
+                // A new term means that an election is under way, which may wait for a slow disk.
+                boolean isDue = term() == term && isLeaderless(dead);
                 if (division.getInfo().isFollower() && isDue) {
                     becomeCandidate();
                 }

@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.DurableFiles;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,6 +17,10 @@ record TestHooks(Map<String, String> properties, RaftPort.NetworkFaults wires, D
     interface Disk {
 
         void syncDirectory(Path directory) throws IOException;
+
+        default void sync(FileChannel file) throws IOException {
+            file.force(false);
+        }
 
         long freeBytes(Path directory) throws IOException;
     }

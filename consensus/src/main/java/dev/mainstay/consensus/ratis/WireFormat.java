@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// length and one of Ratis' messages. A response has one more byte in front: 0 for a message, 1 for
 /// an error text, 2 for an empty "still working" keepalive.
 ///
-/// A [TermConnection] has the same greeting, and requests of its own form.
+/// A [TermConnection] has the same greeting, and requests of its own form. A connection for a
+/// report has no request: one response follows the greeting.
 final class WireFormat {
 
     /// The room for a request's fields other than its entries.
@@ -49,7 +50,8 @@ final class WireFormat {
         VOTE('v'),
         INSTALL('i'),
         ELECTION('l'),
-        TERM('t');
+        TERM('t'),
+        REPORT('r');
 
         private final char letter;
 
@@ -63,7 +65,7 @@ final class WireFormat {
                 case VOTE -> RequestVoteRequestProto.parseFrom(bytes);
                 case INSTALL -> InstallSnapshotRequestProto.parseFrom(bytes);
                 case ELECTION -> StartLeaderElectionRequestProto.parseFrom(bytes);
-                case TERM -> throw new IOException("a request for the term is no message");
+                case TERM, REPORT -> throw new IOException("this kind of request is no message");
             };
         }
 

@@ -1,0 +1,57 @@
+package dev.mainstay.consensus.ratis;
+
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.TimeDuration;
+
+/// Lifts Ratis' fixed limit on a candidate's wait for votes, so that [Candidacy] decides when a
+/// round is over. In every other role the member keeps the configured timeouts.
+record CandidateTimeout(RaftServer.Division division, DivisionProperties configured)
+        implements DivisionProperties {
+
+    private static final TimeDuration LIFTED = TimeDuration.valueOf(10, TimeUnit.MINUTES);
+
+    /// Replaces the division's timeouts.
+    static void install(RaftServer.Division division) {
+        try {
+            var field = division.getClass().getDeclaredField("divisionProperties");
+            field.setAccessible(true);
+            field.set(division, new CandidateTimeout(division, division.properties()));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Ratis' divisions have changed", e);
+        }
+    }
+
+    /// Ends the short timeout of a member that has just started. Ratis would keep that timeout for
+    /// as long as the member stays a candidate.
+    static void endFirstElection(RaftServer.Division division) {
+        try {
+            var end = division.getClass().getDeclaredMethod("setFirstElection", Object.class);
+            end.setAccessible(true);
+            end.invoke(division, "a request for votes");
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Ratis' elections have changed", e);
+        }
+    }
+
+    @Override
+    public TimeDuration minRpcTimeout() {
+        return division.getInfo().isCandidate() ? LIFTED : configured.minRpcTimeout();
+    }
+
+    @Override
+    public TimeDuration maxRpcTimeout() {
+        return division.getInfo().isCandidate() ? LIFTED : configured.maxRpcTimeout();
+    }
+
+    @Override
+    public TimeDuration rpcSleepTime() {
+        return configured.rpcSleepTime();
+    }
+
+    @Override
+    public TimeDuration rpcSlownessTimeout() {
+        return configured.rpcSlownessTimeout();
+    }
+}
