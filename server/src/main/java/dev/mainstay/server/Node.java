@@ -303,6 +303,16 @@ public final class Node implements AutoCloseable {
                         + " behind.",
                 "copy",
                 core.copies::lagSeconds);
+        metrics.gauges(
+                "member_unreliable",
+                "1 for a member that answers, but is too slow or too badly connected to count for a"
+                        + " majority.",
+                "member",
+                core.conditions::unreliableByName);
+        metrics.gauge(
+                "member_problems",
+                "The lasting faults and warnings of members that ha.health names.",
+                () -> core.conditions.problems().size());
         var disk = config.directory().toFile();
         metrics.gauge(
                 "disk_free_bytes",
@@ -371,6 +381,7 @@ public final class Node implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        core.conditions.close();
         warmup.close();
         archiver.close();
         sql.close();

@@ -10,6 +10,8 @@ import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.ratis.RatisLog;
 import dev.mainstay.server.cli.remote.MemberAddresses;
+import dev.mainstay.server.condition.ConditionMonitor;
+import dev.mainstay.server.condition.PortProbes;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.follow.EntryService;
 import dev.mainstay.server.follow.FollowFile;
@@ -71,6 +73,7 @@ final class NodeReplication {
     final ServedCheckpoints checkpoints;
     final ClockComparison clocks;
     final ReplicatedLog log;
+    final ConditionMonitor conditions;
     final LocalSource source;
     final IncompleteState incomplete;
     final CopyWatch copies = new CopyWatch();
@@ -130,6 +133,7 @@ final class NodeReplication {
                         ? RatisLog.start(
                                 settings, identity, machine, gateway.listener(), links, clocks)
                         : openPulledLog(settings, following);
+        conditions = monitorConditions(grpc);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
         incomplete = new IncompleteState(log, machine::store);
         finishReplay();
@@ -153,6 +157,20 @@ final class NodeReplication {
         exposure.recheck(config, machine.store());
         incomplete.warnings().forEach(warning -> LOG.warn("this node {}", warning));
         gateway.conditions().addCheck(incomplete::warnings);
+    }
+
+    private ConditionMonitor monitorConditions(GrpcPort grpc) {
+        var local =
+                new ConditionMonitor.LocalNode(
+                        identity.member(),
+                        gateway,
+                        log,
+                        () -> machine.appliedIndex().get(),
+                        () -> !threads.isStopping() && !gateway.hasBacklog());
+        var probes = new PortProbes(log, links::channel, grpc::connect);
+        var monitor = new ConditionMonitor(local, probes, config.raft().electionTimeout());
+        gateway.setConditions(monitor);
+        return monitor;
     }
 
     private PulledLog openPulledLog(LogSettings settings, FollowFile file) throws IOException {
@@ -245,6 +263,8 @@ final class NodeReplication {
     void addJobs(Jobs jobs) {
         var rarely = Duration.ofSeconds(10);
         jobs.onTimer("reconnect members", links::reconnect).every(Duration.ofMillis(300));
+        conditions.start();
+        jobs.everywhere("check members", conditions::check).every(ConditionMonitor.PAUSE);
         jobs.everywhere("compare clocks", clocks::run).every(clocks::pause);
         jobs.everywhere("delete old checkpoints", this::deleteOldCheckpoints).every(rarely);
         jobs.everywhere("publish addresses", this::publishAddresses).every(rarely);
@@ -311,6 +331,7 @@ final class NodeReplication {
                                 entries.definition(),
                                 peers.bindService(),
                                 peers.termService(),
+                                conditions.service(),
                                 ClockRpc.definition(identity.group(), gateway.clock()),
                                 peers.readAheadService()));
         services.addAll(sites.definitions(successors));

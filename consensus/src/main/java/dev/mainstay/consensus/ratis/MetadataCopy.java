@@ -113,8 +113,8 @@ final class MetadataCopy {
         }
     }
 
-    /// Every leader begins its term by repeating the configuration, which needs no new copy. A higher term
-/// covers a vote, because a member never votes in a term below its own.
+    /// Every leader begins its term by repeating the configuration, which needs no new copy. A
+    /// higher term covers a vote, because a member never votes in a term below its own.
     private boolean isCovered(Content content, Content saved) {
         return isConfiguration
                 ? Objects.equals(content.members, saved.members)

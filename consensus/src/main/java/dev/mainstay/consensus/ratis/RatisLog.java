@@ -296,7 +296,8 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public LogCondition condition() {
-        return new LogCondition(health.syncMillis(), 0);
+        var server = lifecycle.current();
+        return new LogCondition(health.syncMillis(), server == null ? 0 : server.applyMillis());
     }
 
     @Override

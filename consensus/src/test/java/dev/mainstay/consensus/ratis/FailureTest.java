@@ -13,6 +13,7 @@ import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.support.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,7 +140,7 @@ class FailureTest {
 
     private static class CountedDisk implements TestHooks.Disk {
 
-        private final Queue<Path> synced = new ConcurrentLinkedQueue<>();
+        private final AtomicLong syncsOfVotes = new AtomicLong();
         // The paths that were synced before the permission to format was used up.
         private final Queue<Path> syncedFirst = new ConcurrentLinkedQueue<>();
         private final AtomicReference<Long> free = new AtomicReference<>(Long.MAX_VALUE);
@@ -147,7 +148,6 @@ class FailureTest {
         @Override
         public void syncDirectory(Path directory) throws IOException {
             DurableFiles.syncDirectory(directory);
-            synced.add(directory);
             if (!isPermissionUsedUp(directory)) {
                 syncedFirst.add(directory);
             }
@@ -165,9 +165,11 @@ class FailureTest {
             return above;
         }
 
-        long syncsOfVotes() {
-            return synced.stream().filter(path -> path.endsWith("current")).count()
-                    - syncedFirst.stream().filter(path -> path.endsWith("current")).count();
+        @Override
+        public void sync(FileChannel file) throws IOException {
+            if (SlowVotes.isVote(file)) {
+                syncsOfVotes.incrementAndGet();
+            }
         }
 
         @Override
@@ -201,7 +203,7 @@ class FailureTest {
 
     /// Ratis renames the file with the vote and never syncs its directory.
     @Test
-    void aVote_isInTheDirectoryBeforeItIsAnswered() throws Exception {
+    void aVote_isInItsCopyBeforeItIsAnswered() throws Exception {
         var disk = new CountedDisk();
         try (var group =
                 LocalGroup.started(
@@ -213,7 +215,7 @@ class FailureTest {
                         })) {
             group.awaitLeader();
 
-            assertThat(disk.syncsOfVotes())
+            assertThat(disk.syncsOfVotes.get())
                     .as("one voter and the leader itself, of three members")
                     .isGreaterThanOrEqualTo(2);
         }
@@ -278,10 +280,8 @@ class FailureTest {
     private static final class BrokenDisk extends CountedDisk {
 
         @Override
-        public void syncDirectory(Path directory) throws IOException {
-            if (isPermissionUsedUp(directory)) {
-                throw new IOException("EIO");
-            }
+        public void sync(FileChannel file) throws IOException {
+            throw new IOException("EIO");
         }
     }
 

@@ -59,7 +59,28 @@ class MetadataCopyTest {
 
         MetadataCopy.vote(identity).restore();
 
-        assertThat(meta).hasContent("#\n#date\nterm=13\nvotedFor=n2\n");
+        assertThat(meta).content().isEqualToIgnoringNewLines("term=13\nvotedFor=n2");
+    }
+
+    /// A loss of power can take back the rename of Ratis' file.
+    @ParameterizedTest(name = "anticipated {0}, given {1}")
+    @CsvSource({"n3, n3, n3", "n3, n2, n2", "n3, '', n3"})
+    void aVoteThatWasSent_replacesTheAnticipatedOne(String anticipated, String given, String kept)
+            throws Exception {
+        var identity = identity();
+        var meta = file(identity, "raft-meta");
+        Files.writeString(meta, "term=13\nvotedFor=a-long-name\n");
+        var vote = MetadataCopy.vote(identity);
+        vote.save();
+
+        vote.anticipate(14, anticipated);
+        Files.writeString(meta, "term=14\nvotedFor=" + given);
+        vote.save();
+        vote.anticipate(14, "a-later-candidate");
+
+        Files.writeString(meta, "term=13\nvotedFor=a-long-name\n");
+        MetadataCopy.vote(identity).restore();
+        assertThat(meta).content().isEqualToIgnoringNewLines("term=14\nvotedFor=" + kept);
     }
 
     @Test
@@ -103,7 +124,7 @@ class MetadataCopyTest {
                 .hasMessageContaining("raft-meta is damaged");
 
         vote.restore();
-        assertThat(meta).hasContent("term=13\nvotedFor=n2\n");
+        assertThat(meta).content().isEqualToIgnoringNewLines("term=13\nvotedFor=n2");
     }
 
     @Test

@@ -116,10 +116,19 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                     var leader = gateway.status().leader();
                     return MembersResponse.newBuilder()
                             .addAllMembers(statuses)
+                            .addAllProblems(gateway.conditions().problems())
+                            .addAllUnreliable(unreliable())
                             .setLeader(leader == null ? "" : leader.name())
                             .setClusterId(gateway.clusterId())
                             .build();
                 });
+    }
+
+    private List<String> unreliable() {
+        return gateway.membership().members().stream()
+                .filter(member -> gateway.conditions().isUnreliable(member.id()))
+                .map(member -> member.id().name())
+                .toList();
     }
 
     private List<MemberStatus> statuses() throws InterruptedException {

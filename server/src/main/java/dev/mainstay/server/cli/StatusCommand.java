@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         description = {
             "Prints one line per member of a running cluster.",
             "Exits with 0 if all is well, 1 without a leader or an answer, 3 if a member is down or"
-                    + " its disk is nearly full."
+                    + " unreliable, or its disk is nearly full."
         })
 final class StatusCommand implements Callable<Integer> {
 
@@ -57,6 +57,7 @@ final class StatusCommand implements Callable<Integer> {
             addRow(table, member);
         }
         table.lines().forEach(Terminal::print);
+        response.getProblemsList().forEach(Terminal::print);
         answer.nearlyFull.forEach(name -> Terminal.print(NodeReport.nearlyFull(name)));
         if (isWithoutMajority(response)) {
             Terminal.print(NO_MAJORITY);
@@ -71,7 +72,9 @@ final class StatusCommand implements Callable<Integer> {
         boolean isAnyDown =
                 response.getMembersList().stream()
                         .anyMatch(member -> member.getRole().equals("down"));
-        return isAnyDown || !nearlyFull.isEmpty() ? NodeReport.DEGRADED : 0;
+        return isAnyDown || response.getUnreliableCount() > 0 || !nearlyFull.isEmpty()
+                ? NodeReport.DEGRADED
+                : 0;
     }
 
     private static boolean isWithoutMajority(MembersResponse response) {

@@ -169,6 +169,19 @@ public final class NodeCluster implements Cluster {
     }
 
     @Override
+    public List<String> memberProblems() {
+        return gateway.conditions().problems();
+    }
+
+    @Override
+    public boolean isReliable(Node node) {
+        var member = gateway.membership().named(node.name());
+        return node.isUp()
+                && member.isPresent()
+                && !gateway.conditions().isUnreliable(member.get().id());
+    }
+
+    @Override
     public List<String> clockProblems(List<String> members) {
         return local.clockProblems.apply(
                 gateway.membership().members().stream()

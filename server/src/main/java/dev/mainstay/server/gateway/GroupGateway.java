@@ -95,6 +95,9 @@ public final class GroupGateway implements Gateway {
     /// Volatile: set once by [#start], before any port opens.
     private volatile @Nullable Parts parts;
 
+    /// Set once, by the thread that starts the node.
+    private volatile MemberConditions conditions = MemberConditions.NONE;
+
     /// Volatile: written by the digest check.
     private volatile boolean isDiverged;
 
@@ -355,6 +358,16 @@ public final class GroupGateway implements Gateway {
     /// Records that this node has everything that was committed before `nanos`.
     public void markProven(long nanos) {
         parts().freshness.markProven(nanos);
+    }
+
+    /// Call this before [#start].
+    public void setConditions(MemberConditions conditions) {
+        this.conditions = conditions;
+    }
+
+    @Override
+    public MemberConditions conditions() {
+        return conditions;
     }
 
     @Override

@@ -16,6 +16,17 @@ public interface MemberConditions {
         return false;
     }
 
+    /// Returns whether `member` answers, but would be of no use in a majority: it is far slower
+    /// than the others, its disk hangs, or new connections to it or from it fail.
+    default boolean isUnreliable(MemberId member) {
+        return false;
+    }
+
+    /// Describes the lasting faults and the warnings of all members that answer.
+    default List<String> problems() {
+        return List.of();
+    }
+
     /// Adds a check of this node, which runs every second and must not block. It returns warnings
     /// that `ha.health` shows on every member, each after this node's name.
     default void addCheck(Supplier<List<String>> warnings) {}

@@ -63,6 +63,16 @@ public interface Cluster {
         return null;
     }
 
+    /// Describes the members that answer, but are slow, half broken or about to fail.
+    default List<String> memberProblems() {
+        return List.of();
+    }
+
+    /// Returns whether a majority can rely on the member.
+    default boolean isReliable(Node member) {
+        return member.isUp();
+    }
+
     /// Describes the wrong clocks among some members, and commit times that are ahead of the clock.
     default List<String> clockProblems(List<String> members) {
         return List.of();

@@ -17,8 +17,9 @@ final class HealthTable {
         var all = cluster.nodes();
         var nodes = all.stream().filter(Node::votes).toList();
         int reachable = (int) nodes.stream().filter(Node::isUp).count();
+        int reliable = (int) nodes.stream().filter(cluster::isReliable).count();
         int majority = nodes.size() / 2 + 1;
-        int survived = Math.max(0, reachable - majority);
+        int survived = Math.max(0, reliable - majority);
         var leader = ClusterTables.leader(nodes);
         var silent =
                 nodes.stream()
@@ -67,7 +68,8 @@ final class HealthTable {
 
     private static List<String> problems(SystemScan request, Cluster cluster, List<Node> all) {
         var archive = cluster.archive();
-        var problems = new ArrayList<>(archive == null ? List.of() : archive.problems());
+        var problems = new ArrayList<>(cluster.memberProblems());
+        problems.addAll(archive == null ? List.of() : archive.problems());
         problems.addAll(SubscriptionTables.problems(request));
         problems.addAll(request.env().session().slots().problems());
         var up = all.stream().filter(Node::isUp).map(Node::name).toList();

@@ -119,8 +119,14 @@ final class Health {
         return isRunning() && !isStarting && !status.isLeader() && !isFenced();
     }
 
+    /// Returns whether this node is so much slower than a majority that its clients should move.
+    private boolean isImpaired() {
+        return gateway.conditions().isImpaired(status.self());
+    }
+
     private boolean isReplica(HealthQuery query) {
         return isStandby()
+                && !isImpaired()
                 && !query.hasTags()
                 && isWithin(query.lag())
                 && (query.replicationState().isEmpty()
@@ -146,6 +152,7 @@ final class Health {
         return isPrimary()
                 || (gateway.isStandbyCluster() && isStandby() && isWithin(query.lag()))
                 || (isStandby()
+                        && !isImpaired()
                         && status.leader() != null
                         && isWithin(OptionalLong.of(query.lag().orElse(1 << 20))));
     }

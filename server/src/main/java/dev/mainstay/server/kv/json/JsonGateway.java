@@ -229,6 +229,9 @@ public final class JsonGateway {
             probe.healthy();
         } else if (gateway.status().leader() == null) {
             probe.unhealthy("RAFT NO LEADER");
+        } else if (!gateway.status().isLeader()
+                && gateway.conditions().isImpaired(gateway.status().self())) {
+            probe.unhealthy("MEMBER TOO SLOW");
         } else {
             gateway.whenStrict(
                     Deadline.in(HEALTH_TIMEOUT),

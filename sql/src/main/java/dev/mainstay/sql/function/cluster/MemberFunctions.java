@@ -141,7 +141,11 @@ public final class MemberFunctions {
             return true;
         }
         var nodes = cluster(call).nodes().stream().filter(Node::votes).toList();
-        long left = nodes.stream().filter(Node::isUp).filter(n -> !n.name().equals(name)).count();
+        long left =
+                nodes.stream()
+                        .filter(cluster(call)::isReliable)
+                        .filter(n -> !n.name().equals(name))
+                        .count();
         return left > nodes.size() / 2;
     }
 

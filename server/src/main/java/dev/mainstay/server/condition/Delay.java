@@ -1,0 +1,41 @@
+package dev.mainstay.server.condition;
+
+import dev.mainstay.consensus.MemberId;
+import java.util.Locale;
+
+/// The ways in which a member can be slow, with the values from which each matters.
+enum Delay {
+    SYNC(100, 500),
+    LAG(2_000, 2_000),
+    PAUSE(30, 50);
+
+    /// From this value on, health names the member.
+    final long noticeable;
+
+    /// From this value on, clients are better off elsewhere.
+    final long serious;
+
+    Delay(long noticeable, long serious) {
+        this.noticeable = noticeable;
+        this.serious = serious;
+    }
+
+    long of(ConditionReport report) {
+        return switch (this) {
+            case SYNC -> report.getSyncMillis();
+            case LAG -> report.getLagMillis();
+            case PAUSE -> report.getPausedPercent();
+        };
+    }
+
+    String describe(MemberId member, ConditionReport report) {
+        var seconds = String.format(Locale.ROOT, "%.1f s", of(report) / 1e3);
+        return member.name()
+                + switch (this) {
+                    case SYNC -> " needs " + seconds + " to sync its disk";
+                    case LAG -> " is " + seconds + " behind in applying the log";
+                    case PAUSE ->
+                            " is paused or gets no processor " + of(report) + " % of the time";
+                };
+    }
+}

@@ -1,0 +1,165 @@
+package dev.mainstay.server.condition;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.condition.FailedConnection.Port;
+import dev.mainstay.support.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps asking one other member for its report, and tries new connections to its ports. An open
+/// connection outlives a firewall's new rule and an expired certificate, but a failover needs new
+/// connections. Each port has a virtual thread, so a silent port delays no other. Thread-safe.
+final class MemberWatch implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);
+
+    private static final Duration POLL_PAUSE = Duration.ofMillis(400);
+    private static final Duration CONNECT_PAUSE = Duration.ofSeconds(4);
+    private static final Duration REPORT_VALIDITY = Duration.ofSeconds(2);
+
+    /// The blocking calls to other members.
+    interface Probes {
+
+        /// Asks for the report on the gRPC connection that is in use.
+        ConditionReport poll(Member member) throws IOException;
+
+        /// Opens a new connection, and returns the report if the port gives one.
+        @Nullable ConditionReport connect(Member member, Port port) throws IOException;
+    }
+
+    private record Received(ConditionReport report, Deadline expiry) {}
+
+    private final Member member;
+    private final Probes probes;
+    private final List<Thread> threads = new ArrayList<>();
+
+    /// The reason for each port whose last new connection failed.
+    private final Map<Port, String> failures = new ConcurrentHashMap<>();
+
+    /// Written by each of the threads.
+    private volatile @Nullable Received received;
+
+    /// Written by the polling thread.
+    private volatile boolean isPollFailing;
+
+    /// @param triesPorts whether this node needs connections to the member, as voters do
+    MemberWatch(Member member, Probes probes, BooleanSupplier triesPorts) {
+        this.member = member;
+        this.probes = probes;
+        start(this::poll);
+        for (var port : List.of(Port.GRPC, Port.RAFT, Port.SQL)) {
+            start(new PortCheck(port, triesPorts));
+        }
+    }
+
+    private void start(Runnable step) {
+        threads.add(
+                Thread.ofVirtual()
+                        .name("member-watch")
+                        .start(() -> {
+                            try {
+                                while (true) {
+                                    step.run();
+                                    Thread.sleep(POLL_PAUSE);
+                                }
+                            } catch (InterruptedException _) {
+                                Thread.currentThread().interrupt();
+                            }
+                        }));
+    }
+
+    private void poll() {
+        try {
+            receive(probes.poll(member));
+            isPollFailing = false;
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("{} gives no report", member.id(), e);
+            isPollFailing = true;
+        }
+    }
+
+    private void receive(@Nullable ConditionReport report) {
+        if (report != null) {
+            received = new Received(report, Deadline.in(REPORT_VALIDITY));
+        }
+    }
+
+    /// Tries one port: rarely while all is well, and else at every step. For one thread.
+    private final class PortCheck implements Runnable {
+        private final Port port;
+        private final BooleanSupplier isWanted;
+        private Deadline due = Deadline.now();
+        private boolean hasAnswered;
+
+        PortCheck(Port port, BooleanSupplier isWanted) {
+            this.port = port;
+            this.isWanted = isWanted;
+        }
+
+        @Override
+        public void run() {
+            var last = received;
+            // A member of release 0.4 would warn of an unknown request on its Raft port.
+            boolean isOld =
+                    last != null && last.report.equals(ConditionReport.getDefaultInstance());
+            if (isOld || !isWanted.getAsBoolean()) {
+                failures.remove(port);
+            } else if (due.hasPassed()
+                    || failures.containsKey(port)
+                    || (isPollFailing && port == Port.RAFT)) {
+                connect();
+            }
+        }
+
+        private void connect() {
+            due = Deadline.in(CONNECT_PAUSE);
+            try {
+                receive(probes.connect(member, port));
+                hasAnswered = true;
+                failures.remove(port);
+            } catch (IOException | RuntimeException e) {
+                // An operator may have closed the SQL port to all but the clients.
+                if (hasAnswered || port != Port.SQL) {
+                    failures.put(port, String.valueOf(e.getMessage()));
+                }
+            }
+        }
+    }
+
+    /// Returns null if the member has answered on no port for two seconds.
+    @Nullable ConditionReport report() {
+        var last = received;
+        return last == null || last.expiry.hasPassed() ? null : last.report;
+    }
+
+    List<FailedConnection> failedConnections() {
+        boolean isCut = isPollFailing;
+        var reasons = new TreeMap<>(failures);
+        if (isCut) {
+            reasons.putIfAbsent(Port.GRPC, "no answer");
+        }
+        return reasons.entrySet().stream()
+                .map(failure ->
+                        FailedConnection.newBuilder()
+                                .setMember(member.id().number())
+                                .setPort(failure.getKey())
+                                .setOnlyNew(failure.getKey() == Port.GRPC && !isCut)
+                                .setReason(failure.getValue())
+                                .build())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+    }
+}

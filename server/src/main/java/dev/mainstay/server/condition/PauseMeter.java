@@ -1,0 +1,73 @@
+package dev.mainstay.server.condition;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/// Measures the share of the time in which this process does not run, by how late a sleeping thread
+/// wakes. The causes are a CPU quota, swapping, an overloaded host and garbage collection.
+final class PauseMeter implements AutoCloseable {
+
+    private static final long SLEEP_MILLIS = 20;
+
+    /// A busy machine that is fair to this process wakes a thread sooner than this.
+    private static final long LATE_MILLIS = 25;
+
+    private static final long WINDOW_MILLIS = 1_000;
+
+    /// The percentages of the last windows, as a ring. A single pause, however long, fills only one
+    /// window. The meter's thread only, as are the next three fields.
+    private final int[] windows = new int[3];
+
+    private int next;
+    private long elapsedMillis;
+    private long pausedMillis;
+
+    /// Written by the meter's thread.
+    private volatile int percent;
+
+    private final Thread thread =
+            Thread.ofPlatform().name("pause-meter").daemon().unstarted(this::run);
+
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            long before = System.nanoTime();
+            while (true) {
+                Thread.sleep(SLEEP_MILLIS);
+                long now = System.nanoTime();
+                slept(TimeUnit.NANOSECONDS.toMillis(now - before));
+                before = now;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void slept(long millis) {
+        elapsedMillis += millis;
+        if (millis - SLEEP_MILLIS >= LATE_MILLIS) {
+            // On average, the pause began in the middle of the sleep.
+            pausedMillis += millis - SLEEP_MILLIS / 2;
+        }
+        if (elapsedMillis >= WINDOW_MILLIS) {
+            windows[next] = (int) (100 * pausedMillis / elapsedMillis);
+            next = (next + 1) % windows.length;
+            elapsedMillis = 0;
+            pausedMillis = 0;
+            percent = Arrays.stream(windows).sorted().toArray()[windows.length / 2];
+        }
+    }
+
+    /// Returns the median of the last seconds. Any thread.
+    int percent() {
+        return percent;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.mainstay.server.condition;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.server.condition.FailedConnection.Port;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Calls the ports of other members. Each method blocks for a few seconds at most.
+///
+/// @param shared returns the channel that all calls to a member use
+/// @param connect opens a new channel to an address
+public record PortProbes(
+        ReplicatedLog log,
+        Function<Member, Channel> shared,
+        Function<String, ManagedChannel> connect)
+        implements MemberWatch.Probes {
+
+    private static final int CALL_MILLIS = 1_000;
+
+    /// A new connection takes several round trips.
+    private static final int CONNECT_MILLIS = 3_000;
+
+    /// PostgreSQL's GSSENCRequest, which a node declines with one byte before any login.
+    private static final int GSSENC_REQUEST = 80_877_104;
+
+    @Override
+    public ConditionReport poll(Member member) throws IOException {
+        return read(shared.apply(member), member, CALL_MILLIS);
+    }
+
+    @Override
+    public @Nullable ConditionReport connect(Member member, Port port) throws IOException {
+        return switch (port) {
+            case GRPC -> readOnNewChannel(member);
+            case RAFT -> {
+                var bytes = log.askForReport(member);
+                yield bytes.length == 0 ? null : ConditionReport.parseFrom(bytes);
+            }
+            case SQL -> {
+                greet(member.sqlAddress());
+                yield null;
+            }
+            case UNRECOGNIZED -> throw new AssertionError(port);
+        };
+    }
+
+    private ConditionReport readOnNewChannel(Member member) throws IOException {
+        var channel = connect.apply(member.grpcAddress());
+        try {
+            return read(channel, member, CONNECT_MILLIS);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static ConditionReport read(Channel channel, Member member, int millis)
+            throws IOException {
+        try {
+            return ConditionGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                    .read(ConditionRequest.newBuilder().setMember(member.id().number()).build());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return ConditionReport.getDefaultInstance();
+            }
+            throw new IOException(
+                    String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause()), e);
+        }
+    }
+
+    private static void greet(String address) throws IOException {
+        int colon = address.lastIndexOf(':');
+        int port = Integer.parseInt(address.substring(colon + 1));
+        try (var socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(address.substring(0, colon), port), CONNECT_MILLIS);
+            socket.setSoTimeout(CONNECT_MILLIS);
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(8).putInt(8).putInt(GSSENC_REQUEST).array());
+            if (socket.getInputStream().read() < 0) {
+                throw new EOFException("the connection was closed");
+            }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package dev.mainstay.server.condition;
+
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.condition.FailedConnection.Port;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The members' reports at one moment, and how each member compares with a majority.
+///
+/// @param reports has no entry for a member that does not answer
+record Survey(List<MemberId> voters, Map<MemberId, ConditionReport> reports) {
+
+    /// A member is clearly worse if its delay is this many times the majority's.
+    private static final int FACTOR = 4;
+
+    /// A port of the voter `to` that the voter `from` cannot reach, although both serve.
+    record BrokenLink(MemberId from, MemberId to, FailedConnection failure) {
+
+        Port port() {
+            return failure.getPort();
+        }
+
+        boolean involves(MemberId member) {
+            return from.equals(member) || to.equals(member);
+        }
+
+        /// Returns whether `from` could not write if `to` were the leader.
+        boolean stopsForwarding() {
+            return port() == Port.GRPC && !failure.getOnlyNew();
+        }
+
+        String describe() {
+            var name =
+                    switch (port()) {
+                        case GRPC -> "the gRPC port";
+                        case RAFT -> "the Raft port";
+                        case SQL -> "the SQL port";
+                        case UNRECOGNIZED -> "a port";
+                    };
+            return "%s cannot connect to %s of %s (%s)"
+                    .formatted(from.name(), name, to.name(), failure.getReason());
+        }
+    }
+
+    ConditionReport of(MemberId member) {
+        return reports.getOrDefault(member, ConditionReport.getDefaultInstance());
+    }
+
+    /// Returns the least delay that a majority of the voters achieves, if a majority answers.
+    private Optional<Long> ofMajority(Delay delay) {
+        return voters.stream()
+                .filter(reports::containsKey)
+                .map(voter -> delay.of(of(voter)))
+                .sorted()
+                .skip(voters.size() / 2)
+                .findFirst();
+    }
+
+    /// Returns whether a member's delay is at least `threshold`, and clearly worse than the
+    /// majority's. When all members are slow, none is worse.
+    boolean isWorse(MemberId member, Delay delay, long threshold) {
+        long value = delay.of(of(member));
+        // Between equally slow disks, a member that is outside the quorum lags by a few syncs.
+        long usual = delay == Delay.LAG ? ofMajority(Delay.SYNC).orElse(0L) : 0;
+        return value >= threshold
+                && ofMajority(delay)
+                        .filter(others -> value >= FACTOR * Math.max(usual, others))
+                        .isPresent();
+    }
+
+    Optional<Delay> noticeableDelay(MemberId member) {
+        return Stream.of(Delay.values())
+                .filter(delay -> isWorse(member, delay, delay.noticeable))
+                .findFirst();
+    }
+
+    Optional<Delay> seriousDelay(MemberId member) {
+        return Stream.of(Delay.values())
+                .filter(delay -> isWorse(member, delay, delay.serious))
+                .findFirst();
+    }
+
+    List<MemberId> servingVoters() {
+        return voters.stream().filter(voter -> of(voter).getServing()).toList();
+    }
+
+    List<BrokenLink> brokenLinks() {
+        var links = new ArrayList<BrokenLink>();
+        var serving = servingVoters();
+        for (var from : serving) {
+            // The calls of a starved process run out of time through its own fault.
+            if (!isWorse(from, Delay.PAUSE, Delay.PAUSE.noticeable)) {
+                for (var failure : of(from).getFailedList()) {
+                    serving.stream()
+                            .filter(to -> to.number() == failure.getMember())
+                            .forEach(to -> links.add(new BrokenLink(from, to, failure)));
+                }
+            }
+        }
+        return links;
+    }
+}

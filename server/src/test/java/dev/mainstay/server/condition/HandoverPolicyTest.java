@@ -1,0 +1,103 @@
+package dev.mainstay.server.condition;
+
+import static dev.mainstay.server.condition.Reports.N0;
+import static dev.mainstay.server.condition.Reports.N1;
+import static dev.mainstay.server.condition.Reports.N2;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.condition.FailedConnection.Port;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// When the leader n0 hands over, and to whom.
+class HandoverPolicyTest {
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final Reports reports = new Reports();
+    private final FaultAges ages = new FaultAges();
+    private final HandoverPolicy policy = new HandoverPolicy(N0, SECOND);
+
+    private List<MemberId> successorsIn(int seconds) {
+        var successors = new ArrayList<MemberId>();
+        for (int i = 0; i < seconds; i++) {
+            ages.advance(SECOND);
+            var due = policy.check(reports.survey(), ages, SECOND);
+            if (due != null) {
+                successors.add(due.successor());
+            }
+        }
+        return successors;
+    }
+
+    @Test
+    void aSlowLeader_handsOverToTheBestVoter() {
+        reports.of(N0).setSyncMillis(1_500);
+        reports.of(N1).setLagMillis(400);
+
+        assertThat(successorsIn(3)).containsExactly(N2);
+    }
+
+    @Test
+    void aMildDelay_mustLastLonger() {
+        reports.of(N0).setSyncMillis(150);
+
+        assertThat(successorsIn(5)).isEmpty();
+        assertThat(successorsIn(3)).hasSize(1);
+    }
+
+    @Test
+    void aLeader_stays_ifCommitsWouldStillWaitForASlowDisk() {
+        reports.of(N0).setSyncMillis(1_500);
+        reports.of(N1).setSyncMillis(600);
+        assertThat(successorsIn(100)).isEmpty();
+
+        reports.kill(N1);
+        assertThat(successorsIn(100)).isEmpty();
+    }
+
+    @Test
+    void aMemberThatIsSlowWheneverItLeads_handsOverEverMoreRarely() {
+        reports.of(N0).setPausedPercent(60);
+
+        assertThat(successorsIn(600)).hasSizeBetween(5, 10);
+        assertThat(successorsIn(600)).hasSizeLessThan(5);
+    }
+
+    @Test
+    void aLeaderThatOneFollowerCannotCall_handsOverToTheThird() {
+        reports.block(Port.GRPC, N0, N1);
+
+        assertThat(successorsIn(3)).containsExactly(N2);
+    }
+
+    @Test
+    void aLeaderWithoutGrpcInEitherDirection_handsOver() {
+        reports.block(Port.GRPC, N0, N1, N2);
+        reports.block(Port.GRPC, N1, N0);
+        reports.block(Port.GRPC, N2, N0);
+
+        assertThat(successorsIn(3)).hasSize(1);
+    }
+
+    @Test
+    void aFollowerThatCanCallNobody_movesNoLeader() {
+        reports.block(Port.GRPC, N0, N1);
+        reports.block(Port.GRPC, N2, N1);
+
+        assertThat(successorsIn(100)).isEmpty();
+    }
+
+    @Test
+    void aLeader_needsItsSqlPort_butNotItsRaftPort() {
+        reports.block(Port.RAFT, N0, N1, N2);
+        reports.block(Port.SQL, N0, N1);
+        assertThat(successorsIn(100)).isEmpty();
+
+        reports.block(Port.SQL, N0, N2);
+        assertThat(successorsIn(3)).hasSize(1);
+    }
+}
