@@ -89,7 +89,7 @@ tests:
             exp_annotations:
               summary: "The standby or replica at db4:7401 is silent or behind, by at least 5m 0s"
               description: "It may lack the commits of that time. Start it, or make the cluster forget it. The column detail of ha.health says more."
-  - name: SQL, a certificate and slots need attention
+  - name: SQL, a member, a certificate and slots need attention
     interval: 1m
     input_series:
       - {series: 'up{job="mainstay", instance="a"}', values: 1x30}
@@ -103,6 +103,8 @@ tests:
       - {series: 'mainstay_sql_errors_total{job="mainstay", instance="a", class="23"}', values: 0+9x30}
       - {series: 'mainstay_certificate_expiry_timestamp_seconds{job="mainstay", instance="a"}', values: 86400x30}
       - {series: 'mainstay_slot_lag_bytes{job="mainstay", instance="a", slot="slow"}', values: 2000000000x30}
+      - {series: 'mainstay_member_unreliable{job="mainstay", instance="a", member="n1"}', values: 1x30}
+      - {series: 'mainstay_member_problems{job="mainstay", instance="a"}', values: 1x30}
       - {series: 'mainstay_slot_lost{job="mainstay", instance="a", slot="gone"}', values: 1x30}
       - {series: 'mainstay_slot_failing{job="mainstay", instance="a", slot="stuck"}', values: 1x30}
     promql_expr_test:
@@ -116,4 +118,6 @@ tests:
           - {labels: '{alertname="MainstayCertificateExpires"}', value: 1}
           - {labels: '{alertname="MainstaySlotBehind"}', value: 1}
           - {labels: '{alertname="MainstaySlotFailing"}', value: 1}
+          - {labels: '{alertname="MainstayMemberUnreliable"}', value: 1}
+          - {labels: '{alertname="MainstayMemberProblem"}', value: 1}
           - {labels: '{alertname="MainstaySlotLost"}', value: 1}

@@ -69,6 +69,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} has not answered its leader for {{ $value | humanizeDuration }}"
+      - alert: MainstayMemberUnreliable
+        expr: max by (job, member) (mainstay_member_unreliable) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} answers, but a majority cannot rely on it"
+          description: "It is far slower than the others, or new connections fail. The column detail of ha.health says more."
+      - alert: MainstayMemberProblem
+        expr: max by (job) (mainstay_member_problems) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.job }} needs attention"
+          description: "The column detail of ha.health names the member and its problem."
       - alert: MainstayCopyBehind
         expr: max by (job, copy) (mainstay_copy_lag_seconds) > 30
         for: 2m

@@ -297,7 +297,9 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public LogCondition condition() {
         var server = lifecycle.current();
-        return new LogCondition(health.syncMillis(), server == null ? 0 : server.applyMillis());
+        return new LogCondition(
+                health.syncMillis(),
+                server == null ? 0 : ApplyBridge.of(server.division()).applyMillis());
     }
 
     @Override

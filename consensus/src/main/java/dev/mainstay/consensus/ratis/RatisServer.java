@@ -355,10 +355,6 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         }
     }
 
-    long applyMillis() {
-        return ((ApplyBridge) division.getStateMachine()).applyMillis();
-    }
-
     long termBefore(long term) {
         return ((ApplyBridge) division.getStateMachine()).termBefore(term);
     }

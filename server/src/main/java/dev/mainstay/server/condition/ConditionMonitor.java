@@ -84,6 +84,7 @@ public final class ConditionMonitor implements MemberConditions, AutoCloseable {
     public void start() {
         pauses.start();
         local.log.serveReports(() -> ownReport().toByteArray());
+        check();
     }
 
     /// Runs one round. One thread at a time calls this.

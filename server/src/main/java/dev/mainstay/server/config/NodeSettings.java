@@ -164,8 +164,8 @@ public final class NodeSettings {
                         "ha.disk_stall_timeout",
                         time(Duration.ofMillis(500), Duration.ofMinutes(1)),
                         "2s",
-                        "How long a write to the Raft log may hang before a leader"
-                                + " steps down. After 15 times as long, the node halts."),
+                        "How long a write to the Raft log may hang before a leader steps down for"
+                                + " faster members. After 15 times as long, the node halts."),
                 of(
                         "ha.history_retention",
                         time(Duration.ofSeconds(1), Duration.ofDays(3650)),
