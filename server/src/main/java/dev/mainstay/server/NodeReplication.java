@@ -107,14 +107,7 @@ final class NodeReplication {
                         gateway.awaited(),
                         threads::later,
                         holds);
-        links =
-                new PeerLinks(
-                        identity.group(),
-                        grpc::connect,
-                        threads.eventLoop(),
-                        config.raft().electionTimeout(),
-                        // The same reserve as for deletes: a checkpoint may free disk space.
-                        config.raft().diskReserveBytes() / 2);
+        links = openLinks(grpc);
         checkpoints =
                 new ServedCheckpoints(
                         config.directory().resolve("outgoing"),
@@ -157,6 +150,16 @@ final class NodeReplication {
         exposure.recheck(config, machine.store());
         incomplete.warnings().forEach(warning -> LOG.warn("this node {}", warning));
         gateway.conditions().addCheck(incomplete::warnings);
+    }
+
+    private PeerLinks openLinks(GrpcPort grpc) {
+        return new PeerLinks(
+                identity.group(),
+                grpc::connect,
+                threads.eventLoop(),
+                config.raft().electionTimeout(),
+                // The same reserve as for deletes: a checkpoint may free disk space.
+                config.raft().diskReserveBytes() / 2);
     }
 
     private ConditionMonitor monitorConditions(GrpcPort grpc) {
