@@ -29,7 +29,7 @@ final class CopyStream {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Source(in, encoding, isLost);
+        return new Source(in, out, encoding, isLost);
     }
 
     static CopySink out(MessageWriter out, boolean isBinary, int columns) {
@@ -53,13 +53,19 @@ final class CopyStream {
         private static final int HEADER_BYTES = 5;
 
         private final MessageReader in;
+        private final MessageWriter out;
         private final ClientEncoding encoding;
         private final AtomicBoolean isLost;
         private boolean isInside;
         private boolean isDone;
 
-        private Source(MessageReader in, ClientEncoding encoding, AtomicBoolean isLost) {
+        private Source(
+                MessageReader in,
+                MessageWriter out,
+                ClientEncoding encoding,
+                AtomicBoolean isLost) {
             this.in = in;
+            this.out = out;
             this.encoding = encoding;
             this.isLost = isLost;
         }
@@ -67,6 +73,7 @@ final class CopyStream {
         @Override
         public int read(byte[] into, int from, int length) {
             try {
+                out.flushNotices();
                 while (!isDone) {
                     if (!isInside) {
                         next();
@@ -87,6 +94,7 @@ final class CopyStream {
         @Override
         public boolean await(int millis) {
             try {
+                out.flushNotices();
                 while (!isDone && (!isInside || in.isAtEnd())) {
                     isInside = false;
                     if (!in.awaitBuffered(HEADER_BYTES, millis)) {

@@ -41,6 +41,7 @@ final class MessageLoop {
     private final PgPort port;
     private final ClientSocket socket;
     private final MessageReader in;
+    private final MessageWriter out;
     private final MessageDispatcher messages;
     private final Lock writing;
     private final BooleanSupplier isEnding;
@@ -76,6 +77,7 @@ final class MessageLoop {
         this.port = port;
         this.socket = socket;
         this.in = in;
+        this.out = out;
         this.messages = new MessageDispatcher(session, client, in, out);
         this.writing = writing;
         this.isEnding = isEnding;
@@ -132,6 +134,7 @@ final class MessageLoop {
             return in.readMessage();
         }
         session.awaitClient();
+        out.flushNotices();
         socket.applyKeepalives(session.settings());
         socket.setTimeout((int) idleTimeoutMillis());
         boolean isBetweenMessages = !in.hasMore();
@@ -233,9 +236,12 @@ final class MessageLoop {
 
     private void fail(int type, SqlException error) throws IOException {
         if (isEnding.getAsBoolean()) {
-            // A shutdown error gives the reason; any other is only how the statement was
-            // stopped.
-            throw error.state() == SqlState.ADMIN_SHUTDOWN ? error : ending();
+            // These two errors give the reason, or name a commit in doubt. Any other is only how
+            // the statement was stopped.
+            throw error.state() == SqlState.ADMIN_SHUTDOWN
+                            || error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
+                    ? error
+                    : ending();
         }
         var explained = session.fail(error);
         client.sendError(explained);
@@ -246,6 +252,8 @@ final class MessageLoop {
         if (MessageDispatcher.needsReadyForQuery(type)) {
             ready();
         } else {
+            // The client may await the error before it sends Sync, and its Flush will be skipped.
+            out.flush();
             isSkipping = true;
         }
     }

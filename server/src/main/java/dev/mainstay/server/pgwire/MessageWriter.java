@@ -26,6 +26,10 @@ final class MessageWriter {
     private final List<Piece> pieces = new ArrayList<>(0);
     private long pieceBytes;
     private long sent;
+
+    /// The position behind the last notice.
+    private long noticeEnd;
+
     private final DelayedFlush delayed = new DelayedFlush(this::send);
 
     /// A large value that is sent without copying.
@@ -66,6 +70,7 @@ final class MessageWriter {
         if (end >= FULL || pieceBytes > 0) {
             flush();
         }
+        scheduleNotices();
     }
 
     /// Does the same as [#finish] for a caller that cannot throw an IOException.
@@ -188,24 +193,46 @@ final class MessageWriter {
     /// Returns the number of bytes written so far, sent or not.
     long position() {
         delayed.cancel();
-        return sent + end;
+        long position = sent + end;
+        scheduleNotices();
+        return position;
     }
 
     /// Discards everything after a position; returns false if part of it was already sent.
     boolean rewind(long position) {
         delayed.cancel();
         if (position < sent) {
+            scheduleNotices();
             return false;
         }
         end = (int) (position - sent);
         message = -1;
         dropPieces();
+        noticeEnd = Math.min(noticeEnd, position);
+        scheduleNotices();
         return true;
     }
 
-    /// Sends the finished messages after a moment, unless the caller goes on writing before.
-    void flushSoon() {
-        delayed.request();
+    /// Notes that the last message is a notice. The notice is sent after a moment at the latest,
+    /// whatever is written behind it.
+    void markNotice() {
+        delayed.cancel();
+        noticeEnd = sent + end;
+        scheduleNotices();
+    }
+
+    private void scheduleNotices() {
+        if (sent < noticeEnd && message < 0) {
+            delayed.request();
+        }
+    }
+
+    /// Flushes if a notice is unsent. Must be called before a wait for the client.
+    void flushNotices() throws IOException {
+        delayed.cancel();
+        if (sent < noticeEnd) {
+            send();
+        }
     }
 
     void flush() throws IOException {

@@ -209,11 +209,12 @@ final class PgClient implements SessionClient {
         try {
             ErrorMessage.notice(out, notice, encoding);
             // Outside a transaction block the statement may run again, while nothing has been sent.
-            // So its notices wait, unless the statement takes long.
+            // So its notices wait, unless the statement takes long or the session turns to its
+            // client.
             if (session.state() == 'T') {
                 out.flush();
             } else {
-                out.flushSoon();
+                out.markNotice();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What drivers rely on beside SQL: callable statements, fields of errors, session parameters.
 class DriverHabitsTest {
@@ -132,5 +134,49 @@ class DriverHabitsTest {
             }
         }
         return values;
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '>',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    P '' table absent | D S '' | H > Error(42P01
+                    P '' select 1 / (random() * 0) | B '' '' | E '' 0 > Error(22012
+                    P '' copy input from stdin | B '' '' | E '' 0 | f enough > Error(57014
+                    P '' drop table if exists absent | B '' '' | E '' 0 > Notice(00000
+                    """)
+    void anErrorOrNotice_arrives_withoutASync(String script, String wanted) throws IOException {
+        try (var client = new RawClient(server.port(), "postgres")) {
+            client.run("Q create temp table input (a int)");
+            client.run(script);
+
+            assertThat(nextReport(client)).startsWith(wanted);
+        }
+    }
+
+    @Test
+    void aNotice_arrives_ifOtherOutputAndALongWaitFollow() throws IOException {
+        try (var holder = new RawClient(server.port(), "postgres");
+                var client = new RawClient(server.port(), "postgres")) {
+            holder.run("Q select pg_advisory_lock(41)");
+            var execute = " | B '' '' | E '' 0";
+            client.run(
+                    "P '' drop table if exists absent"
+                            + execute
+                            + " | P '' select pg_advisory_lock(41)"
+                            + execute);
+
+            assertThat(nextReport(client)).startsWith("Notice(");
+        }
+    }
+
+    private static String nextReport(RawClient client) throws IOException {
+        var message = client.next();
+        while (!message.matches("(Error|Notice|closed).*")) {
+            message = client.next();
+        }
+        return message;
     }
 }
